@@ -39,6 +39,8 @@ internal static class DataNotes
             notes.AddRange(lengths);
             if (lengths.Count == 0)
                 Console.WriteLine($"lengths: all of the data that was looked at fits into {encoder.MaxLength:N0} tokens");
+            foreach (var shares in DataFit.LossShares(recipe, data, encoder))
+                Console.WriteLine($"loss: {shares.Text}");
         }
         foreach (var note in notes)
             if (note.IsWarning)

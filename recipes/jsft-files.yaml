@@ -25,7 +25,9 @@ stages:
     learning_rate: 2e-5
     schedule: cosine
     warmup: 0.03
-    loss_weights: {per_token: true}
+    # Answering and judging weigh the same. The paper weighs all tokens alike ({per_token: true}), which leaves the judge so
+    # small a share that a few thousand pairs do not teach it. Without rationales, 'rationale' is the end token behind the verdict.
+    loss_weights: {response: 1, judge_token: 1, rationale: 0.1}
     checkpoint_every: 10
 
 # Whether it helped: the model before and after answers prompts that are held out, and its judge compares. To leave it out:

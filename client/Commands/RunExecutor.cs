@@ -24,7 +24,7 @@ internal static class RunExecutor
         if (cluster is null)
         {
             using var stop = new RunStop(run, folder, cancellation);
-            return await Follow(run, folder, run.GetStatus, CancellationToken.None);
+            return await Follow(run, folder, () => RemoteRun.GetStatus(run), CancellationToken.None);
         }
         // Whatever becomes of this console.
         session.HandOver(true);

@@ -35,7 +35,7 @@ public interface IPromptGrain : IGrainWithStringKey
     /// until <see cref="Acknowledge"/>. A repeated call for a step returns the first one's outcome, unless its completions are
     /// too old for what is asked now. What a later epoch asks for is played anew, and what earlier ones asked for is dropped.
     /// </summary>
-    [Alias("Play"), ResponseTimeout("00:10:00")]
+    [Alias("Play"), ResponseTimeout(LongCalls.Limit)]
     Task<PromptOutcome> Play(PromptRequest request, CancellationToken cancellation);
 
     /// <summary>The trainer of an epoch has the triplets of a step for good, or has no use for them.</summary>
@@ -48,7 +48,7 @@ public interface IPromptGrain : IGrainWithStringKey
 public interface ITournamentGrain : IGrainWithStringKey
 {
     /// <summary>Plays all rounds, each as one batch of verdicts.</summary>
-    [Alias("Play"), ResponseTimeout("00:10:00")]
+    [Alias("Play"), ResponseTimeout(LongCalls.Limit)]
     Task<Bracket> Play(TournamentRequest request, CancellationToken cancellation);
 }
 
@@ -56,10 +56,10 @@ public interface ITournamentGrain : IGrainWithStringKey
 [Alias("sj.IPolicyReplicaGrain")]
 public interface IPolicyReplicaGrain : IGrainWithStringKey
 {
-    [Alias("Load"), ResponseTimeout("00:10:00")]
+    [Alias("Load"), ResponseTimeout(LongCalls.Limit)]
     Task Load(ModelReference model);
 
-    [Alias("Sample"), ResponseTimeout("00:10:00")]
+    [Alias("Sample"), ResponseTimeout(LongCalls.Limit)]
     Task<SampleResponse> Sample(SampleRequest request, CancellationToken cancellation);
 
     /// <summary>One completion, for the request's only seed, as its text comes; a piece never ends within a character.</summary>
@@ -67,7 +67,7 @@ public interface IPolicyReplicaGrain : IGrainWithStringKey
     IAsyncEnumerable<string> Stream(SampleRequest request, CancellationToken cancellation);
 
     /// <summary>The log-probabilities of given responses under the model.</summary>
-    [Alias("LogProbs"), ResponseTimeout("00:10:00")]
+    [Alias("LogProbs"), ResponseTimeout(LongCalls.Limit)]
     Task<LogProbsResponse> LogProbs(LogProbsRequest request, CancellationToken cancellation);
 }
 
@@ -76,10 +76,10 @@ public interface IPolicyReplicaGrain : IGrainWithStringKey
 public interface IJudgeReplicaGrain : IGrainWithStringKey
 {
     /// <summary>A verdict for each pair; identical responses get the verdict on identical responses, unjudged.</summary>
-    [Alias("Judge"), ResponseTimeout("00:10:00")]
+    [Alias("Judge"), ResponseTimeout(LongCalls.Limit)]
     Task<IReadOnlyList<Verdict>> Judge(JudgeRequest request, CancellationToken cancellation);
 
     /// <summary>A reward model's score of each response.</summary>
-    [Alias("Reward"), ResponseTimeout("00:10:00")]
+    [Alias("Reward"), ResponseTimeout(LongCalls.Limit)]
     Task<IReadOnlyList<double>> Reward(RewardRequest request, CancellationToken cancellation);
 }

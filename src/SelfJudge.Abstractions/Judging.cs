@@ -1,5 +1,6 @@
 using SelfJudge.Preferences.Judging;
 using SelfJudge.Preferences.Sampling;
+using SelfJudge.Preferences.Settings;
 using SelfJudge.Preferences.Templates;
 using SelfJudge.Preferences.Tournaments;
 
@@ -79,6 +80,10 @@ public sealed record TournamentRequest
     /// <summary>What each response's likelihood adds to the judge's log-odds of it, in nats; null where the judge decides alone.</summary>
     [Id(11)]
     public IReadOnlyList<double>? Priors { get; init; }
+
+    /// <summary>The rules by which it is played (<see cref="Revisions"/>).</summary>
+    [Id(13)]
+    public int Revision { get; init; } = Revisions.Latest;
 }
 
 /// <summary>How the completions' likelihood counts in their matches (<see cref="MatchPrior"/>).</summary>

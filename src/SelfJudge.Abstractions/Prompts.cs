@@ -1,5 +1,6 @@
 using SelfJudge.Preferences.Judging;
 using SelfJudge.Preferences.Sampling;
+using SelfJudge.Preferences.Settings;
 using SelfJudge.Preferences.Templates;
 using SelfJudge.Preferences.Tournaments;
 
@@ -72,6 +73,10 @@ public sealed record PromptRequest
     /// <summary>Which of them are compared where each is rewarded by its share of wins.</summary>
     [Id(17)]
     public ComparisonStrategy Comparisons { get; init; }
+
+    /// <summary>The rules by which it is played (<see cref="Revisions"/>).</summary>
+    [Id(18)]
+    public int Revision { get; init; } = Revisions.Latest;
 }
 
 /// <summary>What is said of a prompt's completions: what in a stage's training judges its samples.</summary>

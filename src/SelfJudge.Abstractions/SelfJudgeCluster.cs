@@ -1,4 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
 using Orleans.Serialization;
 
 namespace SelfJudge.Abstractions;
@@ -11,8 +12,12 @@ public static class SelfJudgeCluster
 
     /// <summary>
     /// Lets our exceptions travel between processes as what they are. Silos have it; a client of the cluster needs it too. One whose
-    /// type the client does not have keeps its message.
+    /// type the client does not have keeps its message. A grain that falls silent is reported too (<see cref="LongCalls"/>).
     /// </summary>
-    public static IServiceCollection AddSelfJudgeExceptions(this IServiceCollection services) =>
-        services.Configure<ExceptionSerializationOptions>(o => o.SupportedNamespacePrefixes.Add(nameof(SelfJudge)));
+    public static IServiceCollection AddSelfJudgeExceptions(this IServiceCollection services)
+    {
+        services.TryAddSingleton(new LongCallOptions());
+        services.TryAddEnumerable(ServiceDescriptor.Singleton<IOutgoingGrainCallFilter, LongCalls>());
+        return services.Configure<ExceptionSerializationOptions>(o => o.SupportedNamespacePrefixes.Add(nameof(SelfJudge)));
+    }
 }

@@ -257,6 +257,8 @@ public static class SelfJudgeSiloExtensions
         // A strategy takes on the settings of one grain type: a shared one would have those of whichever type came last.
         silo.Services.AddPlacementFilter<OnModelHostStrategy, OnModelHostDirector>(ServiceLifetime.Transient);
         silo.Services.AddSelfJudgeExceptions();
+        silo.Services.AddSingleton<OpenCalls>().AddSingleton<IIncomingGrainCallFilter>(s => s.GetRequiredService<OpenCalls>());
+        silo.AddGrainExtension<ISignsOfLife, SignsOfLife>();
         silo.Services.AddSingleton<DataCatalog>();
         silo.Services.AddSingleton<ChatJudges>();
         silo.Services.AddSingleton(s => new FetchedModels(s.GetRequiredService<TimeProvider>()));
@@ -279,7 +281,6 @@ public static class SelfJudgeSiloExtensions
                 eviction.Configure(o => (o.DataMinTimeInCache, o.DataMaxAgeInCache) = (StreamCachePeriod, StreamCachePeriod)));
             stream.ConfigureStreamPubSub(Orleans.Streams.StreamPubSubType.ImplicitOnly);
         });
-        silo.Configure<MessagingOptions>(o => o.ResponseTimeout = TimeSpan.FromMinutes(2));
         silo.Configure<GrainDirectoryOptions>(o => o.CacheSize = DirectoryCacheSize);
         return silo;
     }

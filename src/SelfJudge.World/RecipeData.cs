@@ -1,5 +1,6 @@
 using SelfJudge.Preferences.Data;
 using SelfJudge.Preferences.Recipes;
+using SelfJudge.Preferences.Settings;
 
 namespace SelfJudge.World;
 
@@ -9,7 +10,8 @@ public static class RecipeData
     /// <summary>Loads it.</summary>
     /// <param name="split">Whose held-out pairs judges are measured on, in the built-in world.</param>
     /// <exception cref="DataException">A file is missing or damaged; the message names file and line.</exception>
-    public static TrainingData Load(DataRecipe recipe, ulong seed, HeldOutSplit split = HeldOutSplit.Test) =>
+    public static TrainingData Load(DataRecipe recipe, ulong seed, HeldOutSplit split = HeldOutSplit.Test,
+        int revision = Revisions.Latest) =>
         recipe.WorldPairs > 0 ? new WorldTrainingData(recipe.WorldPairs, seed, recipe.WorldExtraAnswers, split, recipe.World)
-            : new FileTrainingData(recipe, seed);
+            : new FileTrainingData(recipe, seed, revision);
 }

@@ -52,7 +52,7 @@ internal sealed record ComparedCompletions(Bracket Bracket, IReadOnlyList<Triple
         Completion accepted = sampled.Completions[selection.Accepted], rejected = sampled.Completions[selection.Rejected];
         var isIdentical = accepted.Text == rejected.Text;
         var isDropped = !isIdentical && requireAgreement && !selection.OrdersAgree;
-        return new ComparedCompletions(Unplayed(sampled), isIdentical || isDropped ? [] :
+        return new ComparedCompletions(Unplayed(sampled), isIdentical || isDropped || !selection.IsPreference ? [] :
             [new Triplet
             {
                 Match = 0,

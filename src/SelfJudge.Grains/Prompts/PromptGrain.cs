@@ -125,6 +125,7 @@ public sealed partial class PromptGrain(PromptGrainOptions options, ILogger<Prom
             IsOneOfMany = request.Training is not null,
             Pattern = pattern,
             Priors = priors,
+            Revision = request.Revision,
         }, cancellation);
 
     // GRPO: all pairs in one request where they are known beforehand.
@@ -169,7 +170,8 @@ public sealed partial class PromptGrain(PromptGrainOptions options, ILogger<Prom
         var verdicts = await Judge(request, [.. others.Select(i => new ResponsePair(texts[i], texts[baseline]))], cancellation);
         if (priors is not null)
             verdicts = [.. verdicts.Zip(others, (v, i) => v.With(priors[i] - priors[baseline]))];
-        return ComparedCompletions.Of(RejectionSelection.Of(texts, baseline, verdicts, request.AcceptanceBeta, request.Seed),
+        return ComparedCompletions.Of(RejectionSelection.Of(texts, baseline, verdicts, request.AcceptanceBeta, request.Seed,
+                request.Revision),
             request.Training?.RequireAgreement ?? false, sampled, request.Turns[^1].Content);
     }
 
@@ -236,7 +238,7 @@ public sealed partial class PromptGrain(PromptGrainOptions options, ILogger<Prom
         // The run has ended without a word, or failed and was left: played again, it samples the same by the same seeds.
         LogGivenUp(this.GetPrimaryKeyString(), options.ResendLimit);
         await Acknowledge(handover.Batch.Step, handover.Batch.Epoch);
-        if (_unacknowledged.Count == 0)
+        if (_unacknowledged.Count == 0 && _play.Outcome is not { IsCompleted: false })
             DeactivateOnIdle();
     }
 

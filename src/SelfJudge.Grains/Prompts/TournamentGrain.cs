@@ -17,7 +17,7 @@ public sealed class TournamentGrain : Grain, ITournamentGrain
         var judge = GrainFactory.GetGrain<IJudgeReplicaGrain>(request.JudgeHost);
         var bracket = Bracket.Of(request.Responses.Count, request.Seed);
         while (!bracket.IsDecided)
-            bracket = bracket.Play(await Judge(bracket.NextRound));
+            bracket = bracket.Play(await Judge(bracket.NextRound), request.Revision);
         // All brackets of a batch ask, those too whose rounds put together what the pattern takes: a batch has a fixed size.
         if (TripletSelection.MostUnjudged(request.Pattern, request.Responses.Count) > 0
             && TripletSelection.Unjudged(bracket, request.Pattern) is var further && (further.Count > 0 || request.Cohort is not null))

@@ -11,7 +11,7 @@ public interface IModelLoaderGrain : IGrainWithStringKey
     /// <summary>Loads a model: from the folder that it names, where that holds the very same here, and else from a copy that it
     /// fetches.</summary>
     /// <returns>Whether it is there; else its copy is on the way, and is to be asked for again.</returns>
-    [Alias("Load"), ResponseTimeout("00:10:00")]
+    [Alias("Load"), ResponseTimeout(LongCalls.Limit)]
     Task<bool> Load(ModelReference model, IModelOwner owner);
 
     /// <summary>The first of some templates that is another file here, or is not there; null where all are the same.</summary>

@@ -263,6 +263,7 @@ internal sealed class RunEvaluation(string runId, RunRequest request, Recipe rec
         var model = ModelOf(models, index);
         return new PromptRequest
         {
+            Revision = recipe.Revision,
             Index = index,
             Turns = prompt,
             PolicyHost = model.Host,
@@ -291,6 +292,7 @@ internal sealed class RunEvaluation(string runId, RunRequest request, Recipe rec
     private Task<Bracket> Play(IReadOnlyList<EvaluatedModel> models, string stage, PromptOutcome outcome, int index, int n) =>
         grains.GetGrain<ITournamentGrain>($"{runId}//evaluation/{stage}/{index}/{n}").Play(new TournamentRequest
         {
+            Revision = recipe.Revision,
             JudgeHost = ModelOf(models, index).Host,
             JudgeModel = ModelOf(models, index).Id,
             Turns = _prompts[index],

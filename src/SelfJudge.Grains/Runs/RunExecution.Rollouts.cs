@@ -34,7 +34,7 @@ internal sealed partial class RunExecution
                 if (IsToEnd)
                     return false;
                 playing ??= PlayAll(stage, data, opening, hosts, step, version, abandon.Token);
-                var beginning = Trainer.BeginStep(step, stage.Prompts, _epoch, hosts.Others, abandon.Token);
+                var beginning = BeginStep(step, stage.Prompts, hosts, playing, abandon.Token);
                 await await Task.WhenAny(FirstFailure.OrAll([playing, beginning]), lost, _abandoned.Task);
                 version = (await beginning).PolicyVersion;
                 foreach (var (name, failure) in (await beginning).Others)
@@ -52,6 +52,23 @@ internal sealed partial class RunExecution
         {
             await abandon.CancelAsync();
             await hosts.Leave();
+        }
+    }
+
+    // Prompts take as long as they take. Triplets are overdue only once all prompts have said that they sent theirs.
+    private async Task<StepBegun> BeginStep(int step, int prompts, StageHosts hosts, Task playing, CancellationToken cancellation)
+    {
+        while (true)
+        {
+            var werePlaying = !playing.IsCompleted;
+            try
+            {
+                return await Trainer.BeginStep(step, prompts, _epoch, hosts.Others, cancellation);
+            }
+            catch (TripletsOverdueException) when (werePlaying)
+            {
+                cancellation.ThrowIfCancellationRequested();
+            }
         }
     }
 
@@ -95,6 +112,7 @@ internal sealed partial class RunExecution
             AcceptanceBeta = stage.AcceptanceBeta,
             Prior = PriorRequest.Of(stage.Prior, host.Initial),
             Comparisons = stage.Grpo.ComparisonStrategy,
+            Revision = recipe.Revision,
         };
     }
 

@@ -123,7 +123,9 @@ internal sealed partial class RunExecution(string runId, RunRequest request, Rec
     {
         AtomicFolder.Clean(_folder.Path);
         AtomicFolder.Clean(_folder.Stages);
-        AtomicFolder.WriteFile(_folder.Recipe, RecipeFile.Render(recipe));
+        // What an earlier version wrote stays as that version reads it.
+        if (!File.Exists(_folder.Recipe))
+            AtomicFolder.WriteFile(_folder.Recipe, RecipeFile.Render(recipe));
         _finished = ReadFinished(_folder, recipe);
         _secondsBefore = _finished.Sum(s => s.Seconds);
         var remaining = recipe.Stages.Skip(_finished.Count).ToList();

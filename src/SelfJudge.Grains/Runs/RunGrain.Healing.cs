@@ -48,6 +48,7 @@ public sealed partial class RunGrain
                 MoveTo(home);
             if (home is not null || !RunMarker.IsRun(new RunFolder(request.Folder)))
                 return;
+            request = RequestedRecipes.AsBegun(request);
             var execution = Execution(request, RequestedRecipes.Check(request), (time.GetUtcNow(),
                 $"{silos.Named(silo, null, true) ?? "the run's silo"} ended"));
             if (state.State.State == RunState.Cancelling)

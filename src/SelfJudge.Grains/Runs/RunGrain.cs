@@ -34,6 +34,7 @@ public sealed partial class RunGrain([PersistentState("run")] IPersistentState<R
         await GoOn();
         if (IsWaiting && !RunMarker.IsRun(new RunFolder(request.Folder)))
             throw new RunFolderException($"run {this.GetPrimaryKeyString()} is {Waiting}: start one there");
+        request = RequestedRecipes.AsBegun(request);
         var (recipe, folder) = (RequestedRecipes.Check(request), new RunFolder(request.Folder));
         if (_execution is { IsOver: false } running)
         {

@@ -12,11 +12,11 @@ public interface IStageReplicaGrain : IGrainWithStringKey
     Task<(SiloAddress? Silo, int Sight)> Sees(RunRequest run);
 
     /// <summary>Loads a stage's models. The policy has no weights before <see cref="CatchUp"/>.</summary>
-    [Alias("Join"), ResponseTimeout("00:10:00")]
+    [Alias("Join"), ResponseTimeout(LongCalls.Limit)]
     Task<StageHost> Join(string runId, StageAssignment stage, long epoch);
 
     /// <summary>Takes the policy's weights over from the trainer.</summary>
-    [Alias("CatchUp"), ResponseTimeout("00:10:00")]
+    [Alias("CatchUp"), ResponseTimeout(LongCalls.Limit)]
     Task CatchUp(string runId, string policy, long version, long epoch);
 
     /// <summary>Takes the policy's weights over where it has others, and computes what a shard adds to the gradient of a step.</summary>
@@ -25,16 +25,16 @@ public interface IStageReplicaGrain : IGrainWithStringKey
     IAsyncEnumerable<GradientPart> Gradient(GradientRequest request, CancellationToken cancellation);
 
     /// <summary>Frees what was loaded for an epoch of a run.</summary>
-    [Alias("Leave"), ResponseTimeout("00:10:00")]
+    [Alias("Leave"), ResponseTimeout(LongCalls.Limit)]
     Task Leave(string runId, long epoch);
 
     /// <summary>Loads models that a run's stages have left, or for null the one that it starts from.</summary>
     /// <param name="name">Under which they are kept, beside any others of the run.</param>
     /// <returns>Their ids in the same order.</returns>
-    [Alias("Load"), ResponseTimeout("00:10:00")]
+    [Alias("Load"), ResponseTimeout(LongCalls.Limit)]
     Task<IReadOnlyList<string>> Load(string runId, string name, RunRequest run, IReadOnlyList<string?> stages);
 
     /// <summary>Frees the models under a name.</summary>
-    [Alias("Unload"), ResponseTimeout("00:10:00")]
+    [Alias("Unload"), ResponseTimeout(LongCalls.Limit)]
     Task Unload(string name);
 }

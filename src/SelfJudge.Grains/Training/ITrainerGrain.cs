@@ -14,18 +14,18 @@ public interface ITrainerGrain : IGrainWithStringKey
 
     /// <summary>Opens a stage, from its newest checkpoint if it has one, and takes over the run's checkpoints: no earlier activation can
     /// write any more.</summary>
-    [Alias("OpenStage"), ResponseTimeout("00:10:00")]
+    [Alias("OpenStage"), ResponseTimeout(LongCalls.Limit)]
     Task<StageOpening> OpenStage(StageAssignment assignment);
 
     /// <summary>Measures the stage's judge on held-out pairs before the first step; once. Says what is to be said of it, or null; fails
     /// where the recipe lets no such judge through.</summary>
-    [Alias("CheckJudge"), ResponseTimeout("02:00:00")]
+    [Alias("CheckJudge"), ResponseTimeout(LongCalls.Limit)]
     Task<string?> CheckJudge();
 
     /// <summary>Makes the next steps of a supervised or offline stage, for about half a second and at least one.</summary>
     /// <param name="epoch">Of the stage that the caller opened. One who was frozen, and whose place another has taken, is refused. Null is
     /// any. So with the methods below.</param>
-    [Alias("TrainOnData"), ResponseTimeout("00:10:00")]
+    [Alias("TrainOnData"), ResponseTimeout(LongCalls.Limit)]
     Task<StepOutcome> TrainOnData(long? epoch = null);
 
     /// <summary>
@@ -33,41 +33,41 @@ public interface ITrainerGrain : IGrainWithStringKey
     /// hands the step to the device. What is asked of the device from then on comes after it.
     /// </summary>
     /// <param name="others">Other hosts that have the stage's models, and compute shards too.</param>
-    [Alias("BeginStep"), ResponseTimeout("00:20:00")]
+    [Alias("BeginStep"), ResponseTimeout(LongCalls.Limit)]
     Task<StepBegun> BeginStep(int step, int prompts, long? epoch, IReadOnlyList<StageHost> others, CancellationToken cancellation);
 
     /// <summary>The end of the step that was begun.</summary>
-    [Alias("FinishStep"), ResponseTimeout("00:20:00")]
+    [Alias("FinishStep"), ResponseTimeout(LongCalls.Limit)]
     Task<StepOutcome> FinishStep(int step);
 
     /// <summary>A part, from 0, of the policy's weights at a version that a step was begun for: other hosts sample from it too.</summary>
-    [Alias("Weights"), ResponseTimeout("00:10:00")]
+    [Alias("Weights"), ResponseTimeout(LongCalls.Limit)]
     Task<WeightsPart> Weights(long version, int part, long epoch);
 
     /// <summary>Measures the stage's judge, writes its model, and closes it.</summary>
-    [Alias("FinishStage"), ResponseTimeout("00:10:00")]
+    [Alias("FinishStage"), ResponseTimeout(LongCalls.Limit)]
     Task<StageSummary> FinishStage(long? epoch = null);
 
     /// <summary>The run is over, or stops here: closes the open stage where it stands and frees the run's models on the host. Its folder
     /// keeps everything.</summary>
     /// <param name="epoch">What a later one has opened stays.</param>
-    [Alias("Release"), ResponseTimeout("00:10:00")]
+    [Alias("Release"), ResponseTimeout(LongCalls.Limit)]
     Task Release(long? epoch = null);
 
     /// <summary>Loads the model that a finished stage left, or that the run starts from where <paramref name="stage"/> is null.</summary>
     /// <returns>Its id on the model host.</returns>
-    [Alias("EnsureLoaded"), ResponseTimeout("00:10:00")]
+    [Alias("EnsureLoaded"), ResponseTimeout(LongCalls.Limit)]
     Task<LoadedModel> EnsureLoaded(RunRequest run, string? stage);
 
     /// <summary>What another host loads to sample, judge and compute gradients for a stage, and the files by which it knows
     /// them.</summary>
     /// <param name="id">Under which it keeps them.</param>
-    [Alias("ModelsOfStage"), ResponseTimeout("00:10:00")]
+    [Alias("ModelsOfStage"), ResponseTimeout(LongCalls.Limit)]
     Task<StageModels> ModelsOf(StageAssignment stage, string id);
 
     /// <summary>What another host loads, in order, to have the model that a finished stage left, or that the run starts from.</summary>
     /// <param name="id">Under which it keeps them.</param>
-    [Alias("ModelsOf"), ResponseTimeout("00:10:00")]
+    [Alias("ModelsOf"), ResponseTimeout(LongCalls.Limit)]
     Task<IReadOnlyList<OfferedModel>> ModelsOf(RunRequest run, string? stage, string id);
 
     /// <summary>The SHA-256 of each template that is a file, in the order in which the recipe names them.</summary>

@@ -14,13 +14,33 @@ public sealed partial class TrainerGrain
     {
         var version = stage.PolicyVersion;
         var weights = others.Count == 0 ? "" : (await Published(stage, version)).Hash;
+        Task own = Task.CompletedTask;
         return await StepShards.Gather(step, stage.Stage.Optimizer.Shards, Own, [.. others.Select(Other)]);
 
         Task<ShardGradient> Own(PreferenceObjective shard)
         {
             cancellation.ThrowIfCancellationRequested();
             CheckOpen(stage);
-            return stage.Gradient(shard);
+            var gradient = stage.Gradient(shard);
+            own = gradient;
+            return gradient;
+        }
+
+        // A shard may take any time. Another host is late only when this one has had nothing to do for long.
+        async Task<ShardGradient> UnlessLate(Task<ShardGradient> other)
+        {
+            while (true)
+            {
+                var (last, wasIdle) = (own, own.IsCompleted);
+                try
+                {
+                    return await other.WaitAsync(options.GradientTimeout, host.Time, cancellation);
+                }
+                catch (TimeoutException) when (!other.IsFaulted && !(wasIdle && own == last))
+                {
+                    // This host was still at work.
+                }
+            }
         }
 
         Func<PreferenceObjective, Task<ShardGradient?>> Other(StageHost on) => async shard =>
@@ -29,7 +49,7 @@ public sealed partial class TrainerGrain
             var request = new GradientRequest(Run, stage.Epoch, on.Policy, version, weights, shard.Pairs, shard.StepPairs);
             try
             {
-                var gradient = await Fetch(on.Name, request, abandoned.Token).WaitAsync(options.GradientTimeout, host.Time, cancellation);
+                var gradient = await UnlessLate(Fetch(on.Name, request, abandoned.Token));
                 computing[on.Name] = null;
                 return gradient;
             }
@@ -54,7 +74,7 @@ public sealed partial class TrainerGrain
             throw new StageLeftException($"run {Run}: the stage was left while the gradient of a step was computed");
     }
 
-    // Each part is a message of its own.
+    // Each part is a message of its own. Orleans polls for the next one, so the host may take any time while it answers.
     private async Task<ShardGradient> Fetch(string from, GradientRequest request, CancellationToken cancellation)
     {
         var (logProbs, parts, of) = (new List<PairLogProbs>(), new List<byte[]>(), 1);

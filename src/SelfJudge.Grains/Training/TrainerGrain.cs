@@ -203,21 +203,20 @@ public sealed partial class TrainerGrain(
 
     private async Task AllHandedOver(int step, int prompts, long epoch, TripletInbox inbox, CancellationToken cancellation)
     {
-        var started = host.Time.GetTimestamp();
-        while (_at.HasToWait(epoch, inbox.Arrived(step)))
-        {
-            var left = options.TripletTimeout - host.Time.GetElapsedTime(started);
+        // Counted in looks: a machine that slept has not looked.
+        const int Looks = 10;
+        for (var looks = 0; _at.HasToWait(epoch, inbox.Arrived(step));)
             try
             {
-                await _changed.Task.WaitAsync(left > TimeSpan.Zero ? left : TimeSpan.Zero, host.Time, cancellation);
+                await _changed.Task.WaitAsync(options.TripletTimeout / Looks, host.Time, cancellation);
             }
             catch (TimeoutException)
             {
-                throw new TimeoutException(
-                    $"step {step}: only {inbox.Arrived(step)} of {prompts} prompts handed over their triplets within "
-                        + $"{options.TripletTimeout.TotalSeconds:0} s");
+                if (++looks == Looks)
+                    throw new TripletsOverdueException(
+                        $"step {step}: only {inbox.Arrived(step)} of {prompts} prompts handed over their triplets within "
+                            + $"{options.TripletTimeout.TotalSeconds:0} s");
             }
-        }
         if (_at.Epoch != epoch)
             throw new StageLeftException($"step {step}: the stage was left while it waited for triplets");
     }
@@ -297,9 +296,9 @@ public sealed record TrainerGrainOptions
     /// <summary>For so long a call trains on data before it reports.</summary>
     public TimeSpan CallLength { get; init; } = TimeSpan.FromSeconds(0.5);
 
-    /// <summary>For so long a step waits for the triplets of all its prompts.</summary>
+    /// <summary>For so long a step waits for the triplets of all its prompts. The run asks again while they are still at work.</summary>
     public TimeSpan TripletTimeout { get; init; } = TimeSpan.FromMinutes(10);
 
-    /// <summary>For so long it waits for a shard of its gradient that another host computes.</summary>
+    /// <summary>Once its own host has no shard of a gradient left, it waits so long for another host's, then computes it.</summary>
     public TimeSpan GradientTimeout { get; init; } = TimeSpan.FromMinutes(10);
 }

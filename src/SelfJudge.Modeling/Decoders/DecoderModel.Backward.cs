@@ -48,7 +48,7 @@ public sealed partial class DecoderModel
         using (Ops.Scope())
         {
             var dAttended = ProjectBackward(index, FusedProjection.Output, dX, t.Attended, down, gradient, lora);
-            var dQkv = Kernels.AttendBackward(dAttended, t.Qkv, t.Attended, t.LogSumExp!, _heads[index], batch.Offsets);
+            var dQkv = Kernels.AttendBackward(dAttended, t.Qkv, t.Attended, t.LogSumExp!, _heads[index], batch.Offsets, batch.Shared);
             Kernels.Rotate(dQkv, _heads[index], batch.Positions, rotary, inverse: true);
             if (t.Unnormed is { } unnormed)
                 Kernels.NormHeadsBackward(

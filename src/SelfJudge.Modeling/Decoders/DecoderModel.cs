@@ -33,8 +33,8 @@ public sealed partial class DecoderModel(DecoderWeights weights, LoraAdapter? ad
     /// <summary>Hidden states [T, D] after the final norm. With a tape, what <see cref="Backward"/> needs is kept on it.</summary>
     public Tensor Hidden(PackedBatch batch, Tape? tape = null)
     {
-        if (tape is not null && batch.Shared is not null)
-            throw new ArgumentException("no gradient is taken of sequences that share their beginnings: pack them whole");
+        if (tape is not null && batch.Prefixes is not null)
+            throw new ArgumentException("no gradient is taken of sequences whose beginnings a cache holds: pack them whole");
         return Hidden(batch, Packed(batch), tape, null);
     }
 
@@ -48,13 +48,8 @@ public sealed partial class DecoderModel(DecoderWeights weights, LoraAdapter? ad
     /// Hidden states [T, D] of sequences continued from their cache slots, to which the new tokens are appended; with
     /// <paramref name="rows"/>, those of these rows as in <see cref="HiddenOf"/>.
     /// </summary>
-    public Tensor Hidden(PackedBatch batch, KvCache cache, int[] slots, int[]? rows = null)
-    {
-        var hidden = Hidden(batch, Cached(batch, cache, slots), null, rows);
-        for (var i = 0; i < slots.Length; i++)
-            cache.Advance(slots[i], batch.Offsets[i + 1] - batch.Offsets[i]);
-        return hidden;
-    }
+    public Tensor Hidden(PackedBatch batch, KvCache cache, int[] slots, int[]? rows = null) =>
+        Hidden(batch, Cached(batch, cache, slots), null, rows);
 
     private Tensor Hidden(PackedBatch batch, Attention attend, Tape? tape, int[]? rows)
     {
@@ -156,8 +151,9 @@ public sealed partial class DecoderModel(DecoderWeights weights, LoraAdapter? ad
     private Attention Cached(PackedBatch batch, KvCache cache, int[] slots)
     {
         var lengths = Array.ConvertAll(slots, cache.Length);
+        int[][] blocks = [.. slots.Select((slot, i) => cache.Extend(slot, batch.Offsets[i + 1] - batch.Offsets[i]))];
         return (layer, qkv, rows) =>
-            (Rows(Kernels.AttendCached(qkv, _heads[layer], batch.Offsets, slots, lengths, cache.Layer(layer)), rows), null);
+            (Rows(Kernels.AttendCached(qkv, _heads[layer], batch.Offsets, blocks, lengths, cache.Layer(layer)), rows), null);
     }
 
     private Tensor Embed(int[] tokens)

@@ -1,99 +1,144 @@
 using SelfJudge.Modeling.Kernels;
+using SelfJudge.Modeling.Native;
 using SelfJudge.Modeling.Tensors;
 using static TorchSharp.torch;
 
 namespace SelfJudge.Modeling.Decoders;
 
 /// <summary>
-/// Keys and values of sequences that are being generated, one slot each. Slots are taken and given back as sequences
-/// come and go; the cache grows in slots and in capacity, and keeps what it holds.
+/// Keys and values of sequences that are being generated, in blocks (PagedAttention, Kwon et al. 2023). Each sequence has a slot, which
+/// takes blocks as it grows and returns them when it ends. Samples of one prompt share the blocks that the prompt fills.
 /// </summary>
 public sealed class KvCache(DecoderConfig config, Device device, IKernels kernels) : IDisposable
 {
-    private readonly CachedLayer?[] _layers = new CachedLayer?[config.NumHiddenLayers];
-    private readonly PriorityQueue<int, int> _free = new();
-    private readonly List<int> _lengths = [];
-    private int _capacity;
+    private const int BlockTokens = CachedLayer.BlockTokens;
 
-    /// <summary>The bytes of slots that hold so many tokens each: 2 · L · (key and value width) floats per token.</summary>
+    // From this size on, memory that the cache has outgrown is worth returning to the system.
+    private const long LargeBytes = 256 << 20;
+
+    private readonly CachedLayer?[] _layers = new CachedLayer?[config.NumHiddenLayers];
+    private readonly List<(int[] Blocks, int Length)> _slots = [];
+    private readonly Stack<int> _freeSlots = [];
+    private readonly List<int> _users = []; // by block
+    private readonly PriorityQueue<int, int> _freeBlocks = new();
+
+    /// <summary>Blocks that memory is allocated for.</summary>
+    public int Blocks => _users.Count;
+
+    /// <summary>The cache allocates ahead of its need, but not beyond this many blocks.</summary>
+    public long ExpectedBlocks { get; set; } = long.MaxValue;
+
+    /// <summary>Whether it takes so much memory that it should not be kept while nothing is generated.</summary>
+    public bool IsLarge => BytesOf(config, Blocks, BlockTokens) >= LargeBytes;
+
+    /// <summary>The bytes of sequences that hold so many tokens each: 2 · L · (key and value width) floats per token.</summary>
     public static long BytesOf(DecoderConfig config, long slots, long capacity) =>
         2L * sizeof(float) * config.NumHiddenLayers * config.Heads.KeyValueWidth * slots * capacity;
+
+    /// <summary>The blocks that the samples of a prompt share, and those that each takes besides if it reaches its limit.</summary>
+    public static (int Shared, int Own) BlocksOf(DecoderConfig config, int prompt, int newTokens) => (prompt / BlockTokens,
+        BlocksFor((int)Math.Min(config.MaxPositionEmbeddings, (long)prompt + newTokens)) - prompt / BlockTokens);
 
     public CachedLayer Layer(int index) => _layers[index]!;
 
     /// <summary>How many tokens a slot holds.</summary>
-    public int Length(int slot) => _lengths[slot];
+    public int Length(int slot) => _slots[slot].Length;
 
-    internal void Advance(int slot, int tokens) => _lengths[slot] += tokens;
-
-    /// <summary>Takes empty slots with room for <paramref name="capacity"/> tokens each; the lowest free ones, so that what a slot is
-    /// depends only on what was taken before.</summary>
-    public int[] Take(int count, int capacity)
+    /// <summary>Takes empty slots.</summary>
+    public int[] Take(int count)
     {
-        if (_free.Count < count || capacity > _capacity)
-            Grow(Math.Max(_lengths.Count + count - _free.Count, _free.Count < count ? _lengths.Count * 3 / 2 : _lengths.Count),
-                Math.Max(_capacity, Round(capacity)));
         var slots = new int[count];
         for (var i = 0; i < count; i++)
-            _lengths[slots[i] = _free.Dequeue()] = 0;
+            if (!_freeSlots.TryPop(out slots[i]))
+            {
+                slots[i] = _slots.Count;
+                _slots.Add(([], 0));
+            }
         return slots;
     }
 
-    /// <summary>Makes room for <paramref name="capacity"/> tokens in every slot: at least twice what there was, so that growing costs
-    /// little.</summary>
-    public void Reserve(int capacity)
+    public void GiveBack(int slot)
     {
-        if (capacity > _capacity)
-            Grow(_lengths.Count, Math.Max(Round(capacity), (int)Math.Min(2L * _capacity, config.MaxPositionEmbeddings)));
+        foreach (var block in _slots[slot].Blocks)
+            if (--_users[block] == 0)
+                _freeBlocks.Enqueue(block, block);
+        _slots[slot] = ([], 0);
+        _freeSlots.Push(slot);
     }
 
-    public void GiveBack(int slot) => _free.Enqueue(slot, slot);
-
-    /// <summary>Copies what one slot holds into others: the samples of a prompt share its prefill.</summary>
+    /// <summary>Gives empty slots what another holds. Full blocks are shared; the last one, which each goes on in, is copied.</summary>
     public void Fork(int source, int[] targets)
     {
-        var length = _lengths[source];
-        foreach (var layer in _layers)
-            kernels.CopySlot(layer!, source, targets, length);
+        var (blocks, length) = _slots[source];
+        var full = blocks[..(length / BlockTokens)];
+        foreach (var block in full)
+            _users[block] += targets.Length;
         foreach (var target in targets)
-            _lengths[target] = length;
+        {
+            _slots[target] = (full, 0);
+            Extend(target, length);
+        }
+        if (full.Length == blocks.Length)
+            return;
+        var copies = Array.ConvertAll(targets, target => _slots[target].Blocks[^1]);
+        foreach (var layer in _layers)
+            kernels.CopyBlock(layer!, blocks[^1], copies);
     }
 
     public void Dispose()
     {
         foreach (var layer in _layers)
-        {
-            layer?.Keys.Dispose();
-            layer?.Values.Dispose();
-        }
+            Free(layer);
     }
 
-    // Capacities in steps, so that prompts a little longer than the last do not each copy the cache.
-    private static int Round(int capacity) => (capacity + 31) / 32 * 32;
-
-    private void Grow(int slots, int capacity)
+    /// <summary>Makes a slot longer, and returns its blocks in order.</summary>
+    internal int[] Extend(int slot, int tokens)
     {
-        int held = _lengths.Count, heads = config.NumKeyValueHeads, dim = config.HeadDim;
-        using var scope = Ops.Scope();
+        var (blocks, length) = _slots[slot];
+        var (held, needed) = (blocks.Length, BlocksFor(length + tokens));
+        if (needed - held > _freeBlocks.Count)
+            Grow((int)Math.Max(Blocks + needed - held - _freeBlocks.Count, Math.Min(ExpectedBlocks, Blocks * 3L / 2)));
+        Array.Resize(ref blocks, needed);
+        for (var i = held; i < needed; i++)
+            _users[blocks[i] = _freeBlocks.Dequeue()] = 1;
+        _slots[slot] = (blocks, length + tokens);
+        return blocks;
+    }
+
+    private static int BlocksFor(int tokens) => (int)((tokens + BlockTokens - 1L) / BlockTokens);
+
+    // Layer by layer, so that only one layer is ever there twice.
+    private void Grow(int blocks)
+    {
+        int heads = config.NumKeyValueHeads, dim = config.HeadDim;
         for (var i = 0; i < _layers.Length; i++)
         {
             var old = _layers[i];
-            var grown = new CachedLayer(Ops.KeptZeros(device, ScalarType.Float32, slots, heads, dim, capacity),
-                Ops.KeptZeros(device, ScalarType.Float32, slots, heads, capacity, dim), capacity);
-            if (old is not null)
+            using (Ops.Scope())
             {
-                Ops.CopyInto(grown.Keys.narrow(0, 0, held).narrow(3, 0, old.Capacity), old.Keys);
-                Ops.CopyInto(grown.Values.narrow(0, 0, held).narrow(2, 0, old.Capacity), old.Values);
-                old.Keys.Dispose();
-                old.Values.Dispose();
+                Tensor keys = Ops.Zeros(device, blocks, heads, dim, BlockTokens);
+                Tensor values = Ops.Zeros(device, blocks, heads, BlockTokens, dim);
+                if (old is not null)
+                {
+                    Ops.CopyInto(keys.narrow(0, 0, Blocks), old.Keys);
+                    Ops.CopyInto(values.narrow(0, 0, Blocks), old.Values);
+                }
+                _layers[i] = new CachedLayer(Ops.Keep(keys), Ops.Keep(values));
             }
-            _layers[i] = grown;
+            Free(old);
         }
-        for (var slot = held; slot < slots; slot++)
+        for (var block = Blocks; block < blocks; block++)
         {
-            _lengths.Add(0);
-            _free.Enqueue(slot, slot);
+            _users.Add(0);
+            _freeBlocks.Enqueue(block, block);
         }
-        _capacity = capacity;
+    }
+
+    private void Free(CachedLayer? layer)
+    {
+        layer?.Keys.Dispose();
+        layer?.Values.Dispose();
+        if (IsLarge)
+            NativeHeap.GiveBack();
     }
 }

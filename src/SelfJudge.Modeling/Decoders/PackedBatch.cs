@@ -58,6 +58,24 @@ public sealed class PackedBatch
         return new PackedBatch(batch.Tokens, batch.Positions, batch.Offsets, shared, prefixes);
     }
 
+    /// <summary>Packs whole sequences, and gives the packed row of each of their tokens.</summary>
+    /// <param name="sharesPrefixes">Whether tokens that several sequences begin with are packed once.</param>
+    public static (PackedBatch Batch, int[][] Rows) WithRows(IReadOnlyList<ReadOnlyMemory<int>> sequences, bool sharesPrefixes)
+    {
+        if (!sharesPrefixes)
+        {
+            var whole = Of(sequences);
+            return (whole, [.. sequences.Select((s, i) => Enumerable.Range(whole.Offsets[i], s.Length).ToArray())]);
+        }
+        var order = new PrefixOrder(sequences);
+        int[] shared = [.. order.Shared.Zip(order.Lengths, (common, length) => Math.Min(common, length - 1))], path = [];
+        var batch = Sharing([.. order.Items.Select((item, k) => sequences[item][shared[k]..])], shared);
+        var rows = new int[sequences.Count][];
+        foreach (var (k, item) in order.Items.Index())
+            rows[item] = path = [.. path.AsSpan(0, shared[k]), .. Enumerable.Range(batch.Offsets[k], order.Lengths[k] - shared[k])];
+        return (batch, rows);
+    }
+
     /// <summary>One more token of each of several sequences, of which <paramref name="held"/>[i] tokens are cached.</summary>
     public static PackedBatch Next(int[] tokens, int[] held)
     {

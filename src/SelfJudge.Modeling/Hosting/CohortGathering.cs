@@ -37,6 +37,13 @@ internal sealed class CohortGathering(TimeSpan timeout, TimeProvider time)
         return new Batch(work.Model, [.. gathered.Members.OrderBy(m => m.Cohort!.Ordinal)]);
     }
 
+    /// <summary>Begins all waits anew.</summary>
+    public void Restart()
+    {
+        foreach (var (key, (members, _)) in _open.ToList())
+            _open[key] = (members, time.GetTimestamp());
+    }
+
     /// <summary>Lets abandoned members go, and fails those of cohorts that have waited too long.</summary>
     public void FailOverdue()
     {

@@ -16,6 +16,7 @@ internal sealed class HostScheduler(ModelHostOptions options, TimeProvider time)
     private readonly CohortGathering _cohorts = new(options.CohortTimeout, time);
     private List<Batch> _pending = [];
     private long? _windowSince;
+    private bool _hasWorked;
 
     /// <summary>Requests that have come and have not been taken in.</summary>
     public int Arrived => _arrived.Count;
@@ -43,6 +44,10 @@ internal sealed class HostScheduler(ModelHostOptions options, TimeProvider time)
         while (_arrived.TryDequeue(out var work))
             if (_cohorts.Add(work) is { } batch)
                 _pending.Add(batch);
+        // The members that are missing may be waiting for what the host has just worked on: only idle time counts.
+        if (_hasWorked)
+            _cohorts.Restart();
+        _hasWorked = false;
         _cohorts.FailOverdue();
         if (_windowSince is { } since && options.BatchWindow - time.GetElapsedTime(since) is { Ticks: > 0 } left)
             return left;
@@ -109,6 +114,7 @@ internal sealed class HostScheduler(ModelHostOptions options, TimeProvider time)
             steps.Add(new GenerationSlice());
         if (exclusive is not null)
             steps.Add(new ExclusiveStep(exclusive));
+        _hasWorked = steps.Count > 0;
         return steps;
     }
 

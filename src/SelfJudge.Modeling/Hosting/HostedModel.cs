@@ -32,10 +32,10 @@ internal sealed class HostedModel : IDisposable
     private long _version;
 
     public HostedModel(string id, SharedWeights weights, LoraAdapter? adapter, DecoderModel model, PromptEncoder encoder, int workers,
-        int maxForwardTokens)
+        int maxForwardTokens, CacheBudget budget)
     {
         (Id, _weights, _adapter, Model, Encoder) = (id, weights.Use(), adapter, model, encoder);
-        Lanes = [.. Enumerable.Range(0, workers).Select(_ => new Lane(model, maxForwardTokens))];
+        Lanes = [.. Enumerable.Range(0, workers).Select(_ => new Lane(model, maxForwardTokens, budget))];
     }
 
     public string Id { get; }
@@ -89,84 +89,5 @@ internal sealed class HostedModel : IDisposable
             lane.Dispose();
         _adapter?.Dispose();
         _weights.Release();
-    }
-}
-
-/// <summary>What one worker generates with one model: sequences in generation, and jobs that wait for room.</summary>
-internal sealed class Lane(DecoderModel model, int maxForwardTokens) : IDisposable
-{
-    private readonly Queue<GenerationJob> _waiting = new();
-    private readonly List<GenerationJob> _running = [];
-    private GenerationEngine? _engine;
-
-    /// <summary>Sequences in generation.</summary>
-    public int Active => _engine?.Active ?? 0;
-
-    /// <summary>Sequences in generation and in waiting.</summary>
-    public int Load => Active + _waiting.Sum(j => j.Request.Seeds.Count);
-
-    public bool IsEmpty => _waiting.Count == 0 && Active == 0;
-
-    public void Add(GenerationJob job) => _waiting.Enqueue(job);
-
-    /// <summary>
-    /// Takes in what there is room for, then extends everything by up to <paramref name="tokens"/> tokens. A failure fails the
-    /// lane's jobs, as it is <paramref name="told"/>, not the host. Returns the number of tokens sampled.
-    /// </summary>
-    public long Run(int tokens, int maxActive, long policyVersion, Func<Exception, Exception> told)
-    {
-        try
-        {
-            _engine ??= new GenerationEngine(model, maxForwardTokens);
-            var before = _engine.SampledTokens;
-            for (var i = 0; i < tokens && !IsEmpty; i++)
-            {
-                Admit(maxActive, policyVersion);
-                _engine.Step();
-            }
-            _running.RemoveAll(j => j.Result.IsCompleted);
-            return _engine.SampledTokens - before;
-        }
-#pragma warning disable CA1031 // Whoever asked for the samples gets the failure.
-        catch (Exception e)
-#pragma warning restore CA1031
-        {
-            Fail(told(e));
-            return 0;
-        }
-    }
-
-    /// <summary>Fails all of its jobs and lets go of what they hold.</summary>
-    public void Fail(Exception reason)
-    {
-        foreach (var job in _running.Concat(_waiting))
-            job.Fail(reason);
-        _running.Clear();
-        _waiting.Clear();
-        _engine?.Dispose();
-        _engine = null;
-    }
-
-    public void Dispose() => Fail(new ObjectDisposedException(nameof(ModelHost), "the model host is stopping"));
-
-    private void Admit(int maxActive, long policyVersion)
-    {
-        var admitted = new List<GenerationJob>();
-        var active = _engine!.Active;
-        while (_waiting.TryPeek(out var job) && (active == 0 || active + job.Request.Seeds.Count <= maxActive))
-        {
-            _waiting.Dequeue();
-            if (job.IsAbandoned)
-            {
-                job.Abandon();
-                continue;
-            }
-            admitted.Add(job);
-            active += job.Request.Seeds.Count;
-        }
-        if (admitted.Count == 0)
-            return;
-        _running.AddRange(admitted);
-        _engine.Admit(admitted, policyVersion);
     }
 }

@@ -78,6 +78,10 @@ public sealed record ModelHostOptions
     /// <summary>Memory on a CPU for keys and values of what was read last, from which sequences that begin like it go on.</summary>
     public long PrefixCacheBytes { get; init; } = 64 << 20;
 
+    /// <summary>Memory for the keys and values of all that is generated at once. Null: on a CPU, half of what is free when generation
+    /// begins.</summary>
+    public long? KeyValueCacheBytes { get; init; }
+
     /// <summary>Sequences that a worker generates at once.</summary>
     public int MaxActiveSequences { get; init; } = 512;
 
@@ -94,6 +98,6 @@ public sealed record ModelHostOptions
     /// <summary>How long an idle host waits for further requests after the first, so that they form one batch.</summary>
     public TimeSpan BatchWindow { get; init; } = TimeSpan.FromMilliseconds(2);
 
-    /// <summary>How long the members of a cohort wait for each other.</summary>
+    /// <summary>How long the members of a cohort wait for each other while the host has nothing else to do.</summary>
     public TimeSpan CohortTimeout { get; init; } = TimeSpan.FromMinutes(2);
 }

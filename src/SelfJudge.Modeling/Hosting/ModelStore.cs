@@ -4,6 +4,8 @@ using SelfJudge.Modeling.Decoders;
 using SelfJudge.Modeling.Kernels;
 using SelfJudge.Modeling.Learning;
 using SelfJudge.Modeling.Native;
+using SelfJudge.Modeling.Planning;
+using SelfJudge.Modeling.Sampling;
 using SelfJudge.Modeling.Tensors;
 using SelfJudge.Modeling.Tokenizers;
 using SelfJudge.Modeling.Workers;
@@ -19,6 +21,10 @@ namespace SelfJudge.Modeling.Hosting;
 internal sealed class ModelStore(ModelHostOptions options, HostDevice device, TimeProvider time) : IDisposable
 {
     private readonly ConcurrentDictionary<string, HostedModel> _models = new(StringComparer.Ordinal);
+
+    // Half of what is free: the rest is for activations and for other programs. A GPU's allocator refuses by itself what does not fit.
+    private readonly CacheBudget _cacheBudget =
+        new(() => options.KeyValueCacheBytes ?? (device.IsCpu ? ProcessMemory.Available / 2 : null) ?? long.MaxValue, device.Workers);
 
     // Models whose matrices are packed for generation. Weights change by exclusive work alone, before which they are given back.
     private readonly List<HostedModel> _packed = [];
@@ -228,7 +234,7 @@ internal sealed class ModelStore(ModelHostOptions options, HostDevice device, Ti
         var rotary = new RotaryTable(RotaryFrequencies.Compute(config), config.MaxPositionEmbeddings);
         var model = new DecoderModel(weights.Weights, adapter, device.Kernels, rotary);
         var encoder = new PromptEncoder(tokenizer, dialogue, config.MaxPositionEmbeddings);
-        return new HostedModel(id, weights, adapter, model, encoder, device.Workers, options.MaxForwardTokens)
+        return new HostedModel(id, weights, adapter, model, encoder, device.Workers, options.MaxForwardTokens, _cacheBudget)
         {
             HasValueHead = head == ScalarHead.Value,
         };

@@ -98,17 +98,16 @@ public interface IKernels
     (Tensor Out, Tensor LogSumExp) Attend(
         Tensor qkv, HeadLayout heads, int[] offsets, int[]? shared = null, HeldRows? held = null, int[]? rows = null);
 
-    /// <summary>The gradient [T, RowWidth] of <see cref="Attend"/> of whole sequences with respect to <paramref name="qkv"/>.</summary>
-    Tensor AttendBackward(Tensor dOut, Tensor qkv, Tensor @out, Tensor logSumExp, HeadLayout heads, int[] offsets);
+    /// <summary>The gradient [T, RowWidth] of <see cref="Attend"/> with respect to <paramref name="qkv"/>, where nothing is held.</summary>
+    Tensor AttendBackward(Tensor dOut, Tensor qkv, Tensor @out, Tensor logSumExp, HeadLayout heads, int[] offsets, int[]? shared = null);
 
-    /// <summary>Appends the keys and values of the packed rows to their slots of the cache and attends to all that each slot holds, or to
-    /// its last <see cref="HeadLayout.Window"/> tokens. Sequence i continues slot <paramref name="slots"/>[i], which holds
+    /// <summary>Appends the keys and values of the packed rows to the cache and attends to all that it holds of each sequence, or to
+    /// the last <see cref="HeadLayout.Window"/> tokens. Sequence i lies in <paramref name="blocks"/>[i], which hold
     /// <paramref name="lengths"/>[i] tokens before the call. Returns [T, Heads·HeadDim].</summary>
-    Tensor AttendCached(Tensor qkv, HeadLayout heads, int[] offsets, int[] slots, int[] lengths, CachedLayer cache);
+    Tensor AttendCached(Tensor qkv, HeadLayout heads, int[] offsets, int[][] blocks, int[] lengths, CachedLayer cache);
 
-    /// <summary>Copies the first <paramref name="length"/> tokens that slot <paramref name="source"/> of the cache holds to the beginning
-    /// of other slots.</summary>
-    void CopySlot(CachedLayer cache, int source, int[] targets, int length);
+    /// <summary>Copies a block of the cache into others.</summary>
+    void CopyBlock(CachedLayer cache, int source, int[] targets);
 
     /// <summary>Copies keys and values of packed rows into places of <paramref name="target"/>, which is as in
     /// <see cref="HeldRows"/>.</summary>
@@ -151,8 +150,12 @@ public sealed record AdamWStep(long Step, float LearningRate, float Beta1, float
     };
 }
 
-/// <summary>Keys [slots, kv heads, head dim, capacity] and values [slots, kv heads, capacity, head dim] of one layer.</summary>
-public sealed record CachedLayer(Tensor Keys, Tensor Values, int Capacity);
+/// <summary>Keys [blocks, kv heads, head dim, block tokens] and values [blocks, kv heads, block tokens, head dim] of one layer.</summary>
+public sealed record CachedLayer(Tensor Keys, Tensor Values)
+{
+    /// <summary>Tokens that a block holds.</summary>
+    public const int BlockTokens = 32;
+}
 
 /// <summary>Tokens of which an earlier pass has left keys, rotated, and values.</summary>
 /// <param name="KeysValues">[tokens, 2·key and value width] The keys of all heads, then their values.</param>

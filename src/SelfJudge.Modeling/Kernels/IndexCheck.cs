@@ -78,35 +78,32 @@ public static class IndexCheck
             Rows(rows, qkv.size(0), "row");
     }
 
-    /// <summary>What attention to a cache indexes besides: slots that are there, each once, with room for the rows.</summary>
+    /// <summary>What attention to a cache indexes besides: blocks that are there, with room for the rows.</summary>
     /// <exception cref="ArgumentException">They are not.</exception>
-    public static void CachedAttention(Tensor qkv, HeadLayout heads, int[] offsets, int[] slots, int[] lengths, CachedLayer cache)
+    public static void CachedAttention(Tensor qkv, HeadLayout heads, int[] offsets, int[][] blocks, int[] lengths, CachedLayer cache)
     {
         Attention(qkv, heads, offsets);
-        Same(slots.Length, offsets.Length - 1, "slots");
-        Same(lengths.Length, offsets.Length - 1, "lengths of slots");
-        Same(cache.Keys.NumberOfElements, cache.Keys.size(0) * heads.KeyValueWidth * cache.Capacity, "elements of the cache's keys");
+        var count = cache.Keys.size(0);
+        Same(blocks.Length, offsets.Length - 1, "lists of blocks");
+        Same(lengths.Length, offsets.Length - 1, "lengths of sequences");
+        Same(cache.Keys.NumberOfElements, count * heads.KeyValueWidth * CachedLayer.BlockTokens, "elements of the cache's keys");
         Same(cache.Values.NumberOfElements, cache.Keys.NumberOfElements, "elements of the cache's values");
-        Rows(slots, cache.Keys.size(0), "slot");
-        for (var i = 0; i < slots.Length; i++)
-            if (lengths[i] < 0 || (long)lengths[i] + offsets[i + 1] - offsets[i] > cache.Capacity)
-                throw new ArgumentException(
-                    $"slot {slots[i]} has room for {cache.Capacity} tokens; it holds {lengths[i]}, and {offsets[i + 1] - offsets[i]} are "
-                    + $"to be added");
-            else
-                Length(lengths[i] + offsets[i + 1] - offsets[i], heads);
+        for (var i = 0; i < blocks.Length; i++)
+        {
+            Rows(blocks[i], count, "block");
+            var (room, added) = ((long)blocks[i].Length * CachedLayer.BlockTokens, offsets[i + 1] - offsets[i]);
+            if (lengths[i] < 0 || (long)lengths[i] + added > room)
+                throw new ArgumentException($"sequence {i} has room for {room} tokens; it holds {lengths[i]}, and {added} are to be added");
+            Length(lengths[i] + added, heads);
+        }
     }
 
-    /// <summary>What copying a slot indexes: slots that are there, with as many tokens.</summary>
+    /// <summary>What copying a block indexes: blocks that are there.</summary>
     /// <exception cref="ArgumentException">They are not.</exception>
-    public static void CopiedSlot(CachedLayer cache, int source, int[] targets, int length)
+    public static void CopiedBlock(CachedLayer cache, int source, int[] targets)
     {
-        var slots = cache.Keys.size(0);
-        Same(cache.Values.size(0), slots, "slots of values");
-        Rows([source], slots, "slot");
-        Rows(targets, slots, "slot");
-        if (length < 0 || length > cache.Capacity)
-            throw new ArgumentException($"slot {source} has room for {cache.Capacity} tokens; {length} are to be copied");
+        Same(cache.Values.NumberOfElements, cache.Keys.NumberOfElements, "elements of the cache's values");
+        Rows([source, .. targets], cache.Keys.size(0), "block");
     }
 
     /// <summary>What copying keys and values indexes: rows that are there, and a place for each.</summary>

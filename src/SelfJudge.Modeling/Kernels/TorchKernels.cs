@@ -122,29 +122,31 @@ public sealed class TorchKernels : IKernels
         return (rows is null ? attended : Ops.Rows(attended, Ops.FromArray(rows, qkv.device)), Ops.Zeros(qkv.device, 1, 1));
     }
 
-    public Tensor AttendBackward(Tensor dOut, Tensor qkv, Tensor @out, Tensor logSumExp, HeadLayout heads, int[] offsets) =>
-        Ops.Gradients(leaves => AttendPadded(leaves[0], heads, offsets), dOut, qkv)[0];
+    public Tensor AttendBackward(Tensor dOut, Tensor qkv, Tensor @out, Tensor logSumExp, HeadLayout heads, int[] offsets,
+        int[]? shared = null) => Ops.Gradients(leaves => AttendPadded(leaves[0], heads, offsets, shared), dOut, qkv)[0];
 
-    public Tensor AttendCached(Tensor qkv, HeadLayout heads, int[] offsets, int[] slots, int[] lengths, CachedLayer cache)
+    public Tensor AttendCached(Tensor qkv, HeadLayout heads, int[] offsets, int[][] blocks, int[] lengths, CachedLayer cache)
     {
-        IndexCheck.CachedAttention(qkv, heads, offsets, slots, lengths, cache);
-        int sequences = slots.Length, kv = heads.KeyValueHeads, dim = heads.HeadDim, group = heads.HeadsPerGroup;
-        var (rowSlots, rowPlaces) = (new int[offsets[^1]], new int[offsets[^1]]);
-        for (var i = 0; i < sequences; i++)
-            for (var t = offsets[i]; t < offsets[i + 1]; t++)
-                (rowSlots[t], rowPlaces[t]) = (slots[i], lengths[i] + t - offsets[i]);
-        var slotIndex = Ops.FromArray(rowSlots, qkv.device);
-        var placeIndex = Ops.FromArray(rowPlaces, qkv.device);
+        const int Tokens = CachedLayer.BlockTokens;
+        IndexCheck.CachedAttention(qkv, heads, offsets, blocks, lengths, cache);
+        int kv = heads.KeyValueHeads, dim = heads.HeadDim, group = heads.HeadsPerGroup;
+        (int[] Blocks, int Place)[] rows =
+            [.. blocks.SelectMany((own, i) => Enumerable.Range(lengths[i], offsets[i + 1] - offsets[i]).Select(place => (own, place)))];
+        Tensor Index(IEnumerable<int> indices) => Ops.FromArray(indices.ToArray(), qkv.device);
+        Tensor blockIndex = Index(rows.Select(r => r.Blocks[r.Place / Tokens])), inBlock = Index(rows.Select(r => r.Place % Tokens));
         var (q, k, v) = Split(qkv, heads); // [T, heads, dim]
-        Ops.PutAtEnds(cache.Keys, slotIndex, placeIndex, k);
-        Ops.PutAtRows(cache.Values, slotIndex, placeIndex, v);
+        Ops.PutAtEnds(cache.Keys, blockIndex, inBlock, k);
+        Ops.PutAtRows(cache.Values, blockIndex, inBlock, v);
         // Prompts see themselves only. Through the cache, each of their rows would gather all the keys before it.
         if (Array.TrueForAll(lengths, n => n == 0))
             return AttendPadded(qkv, heads, offsets);
-        // Every row sees its slot's cache up to its own place.
-        long longest = rowPlaces.Max() + 1;
-        var keys = Ops.Rows(cache.Keys.narrow(3, 0, longest), slotIndex);     // [T, kv, dim, longest]
-        var values = Ops.Rows(cache.Values.narrow(2, 0, longest), slotIndex); // [T, kv, longest, dim]
+        // Every row sees its sequence up to its own place. Shorter sequences repeat their last block, which is masked.
+        var count = rows.Max(r => r.Place) / Tokens + 1;
+        long longest = count * Tokens;
+        var placeIndex = Index(rows.Select(r => r.Place));
+        var seen = Index(rows.SelectMany(r => Enumerable.Range(0, count).Select(n => r.Blocks[Math.Min(n, r.Blocks.Length - 1)])));
+        var keys = Ops.Rows(cache.Keys, seen).view(-1, count, kv * dim, Tokens).transpose(1, 2).reshape(-1, kv, dim, longest);
+        var values = Ops.Rows(cache.Values, seen).view(-1, count, kv, Tokens * dim).transpose(1, 2).reshape(-1, kv, longest, dim);
         var scores = Ops.Affine(Ops.BatchedMatMul(q.reshape(-1, kv, group, dim), keys), heads.Scale, 0);
         var later = Ops.AtLeast(longest, Ops.Affine(placeIndex, 1, 1)).view(-1, 1, 1, longest);
         scores = Ops.Mask(scores, later);
@@ -153,16 +155,14 @@ public sealed class TorchKernels : IKernels
         return Ops.BatchedMatMul(Ops.Softmax(scores), values).reshape(-1, heads.QueryWidth);
     }
 
-    public void CopySlot(CachedLayer cache, int source, int[] targets, int length)
+    public void CopyBlock(CachedLayer cache, int source, int[] targets)
     {
-        IndexCheck.CopiedSlot(cache, source, targets, length);
+        IndexCheck.CopiedBlock(cache, source, targets);
         using var scope = Ops.Scope();
-        Tensor Keys(int slot) => cache.Keys.select(0, slot).narrow(2, 0, length);
-        Tensor Values(int slot) => cache.Values.select(0, slot).narrow(1, 0, length);
         foreach (var target in targets)
         {
-            Ops.CopyInto(Keys(target), Keys(source));
-            Ops.CopyInto(Values(target), Values(source));
+            Ops.CopyInto(cache.Keys.select(0, target), cache.Keys.select(0, source));
+            Ops.CopyInto(cache.Values.select(0, target), cache.Values.select(0, source));
         }
     }
 

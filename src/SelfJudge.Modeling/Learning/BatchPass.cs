@@ -21,6 +21,12 @@ public sealed class BatchPass
     internal BatchPass(DecoderModel policy, DecoderModel? reference, GradientBuffer? gradient, bool checkpointing) =>
         (_policy, _reference, _gradient, _checkpointing) = (policy, reference, gradient, checkpointing);
 
+    /// <summary>As <see cref="OptimizerOptions.SharePrefixes"/>.</summary>
+    public bool SharesPrefixes { get; internal init; }
+
+    /// <summary>Divides the logits of policy and reference in all log-probabilities of this pass.</summary>
+    public double Temperature { get; set; } = 1;
+
     // [T, D] of the policy.
     private Tensor Hidden => _hidden ?? throw new InvalidOperationException("the policy has not read the batch yet");
 
@@ -31,7 +37,7 @@ public sealed class BatchPass
     {
         using var scope = Ops.Scope();
         var model = _reference ?? throw new InvalidOperationException("there is no reference model");
-        return TokenLogProbs.Forward(model, model.Hidden(responses.Batch), responses.Rows, responses.Targets);
+        return TokenLogProbs.Forward(model, Tempered(model.Hidden(responses.Batch)), responses.Rows, responses.Targets);
     }
 
     /// <summary>Passes a batch forward through the policy, and keeps what the way back needs where gradients are taken.</summary>
@@ -46,7 +52,7 @@ public sealed class BatchPass
     public float[] LogProbs(int[] rows, int[] targets)
     {
         CheckLength(rows, targets, nameof(targets));
-        return TokenLogProbs.Forward(_policy, Hidden, rows, targets);
+        return TokenLogProbs.Forward(_policy, Tempered(Hidden), rows, targets);
     }
 
     /// <summary>The scalar head's reading at each row.</summary>
@@ -61,7 +67,8 @@ public sealed class BatchPass
         CheckLength(rows, targets, nameof(targets));
         CheckLength(rows, byLogProb, nameof(byLogProb));
         CheckLength(rows, byScalar ?? byLogProb, nameof(byScalar));
-        var (logProbs, dHidden) = TokenLogProbs.Backward(_policy, Hidden, rows, targets, byLogProb, Gradient.Base);
+        var (logProbs, dHidden) = TokenLogProbs.Backward(_policy, Tempered(Hidden), rows, targets, byLogProb, Gradient.Base);
+        dHidden = Tempered(dHidden);
         if (byScalar is not null)
             ScalarReadings.BackwardInto(_policy, Hidden, rows, byScalar, dHidden, Gradient.Score);
         _policy.Backward(_tape!, dHidden, Gradient.Base, Gradient.Adapter);
@@ -78,6 +85,9 @@ public sealed class BatchPass
         ScalarReadings.BackwardInto(_policy, Hidden, rows, byScalar, dHidden, Gradient.Score);
         _policy.Backward(_tape!, dHidden, Gradient.Base, Gradient.Adapter);
     }
+
+    // Logits are linear in the hidden states, which are far fewer.
+    private Tensor Tempered(Tensor hidden) => Temperature == 1 ? hidden : Ops.Affine(hidden, 1 / Temperature, 0);
 
     private static void CheckLength(int[] rows, Array values, string name)
     {

@@ -7,4 +7,8 @@ namespace SelfJudge.Modeling.Learning;
 /// <param name="GradientCheckpointing">Keep only what enters each layer, and compute its activations again in the backward pass: the same
 /// gradients in a fraction of the memory, for a third more time.</param>
 public sealed record OptimizerOptions(double Beta1 = 0.9, double Beta2 = 0.999, double Epsilon = 1e-8, double WeightDecay = 0,
-    double ClipNorm = 1.0, int MaxTokensPerBatch = 4096, bool GradientCheckpointing = false);
+    double ClipNorm = 1.0, int MaxTokensPerBatch = 4096, bool GradientCheckpointing = false)
+{
+    /// <summary>Tokens that several sequences of a batch begin with pass through the model once. Only rounding differs.</summary>
+    public bool SharePrefixes { get; init; }
+}

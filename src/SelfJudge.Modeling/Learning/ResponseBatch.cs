@@ -8,9 +8,16 @@ public sealed class ResponseBatch
     private readonly int[] _sequenceOfRow;
 
     public ResponseBatch(IReadOnlyList<(int[] Prompt, int[] Response)> sequences)
+        : this(sequences, sharesPrefixes: false)
+    {
+    }
+
+    /// <param name="sharesPrefixes">Whether tokens that several sequences begin with are packed once.</param>
+    public ResponseBatch(IReadOnlyList<(int[] Prompt, int[] Response)> sequences, bool sharesPrefixes)
     {
         Sequences = sequences.Count;
-        Batch = PackedBatch.Of([.. sequences.Select(s => (ReadOnlyMemory<int>)(int[])[.. s.Prompt, .. s.Response])]);
+        (Batch, var packed) =
+            PackedBatch.WithRows([.. sequences.Select(s => (ReadOnlyMemory<int>)(int[])[.. s.Prompt, .. s.Response])], sharesPrefixes);
         var (rows, targets, owners) = (new List<int>(), new List<int>(), new List<int>());
         for (var s = 0; s < sequences.Count; s++)
         {
@@ -18,7 +25,7 @@ public sealed class ResponseBatch
                 throw new ArgumentException("a response needs a prompt of at least one token: nothing else predicts its first token");
             for (var t = 0; t < sequences[s].Response.Length; t++)
             {
-                rows.Add(Batch.Offsets[s] + sequences[s].Prompt.Length + t - 1);
+                rows.Add(packed[s][sequences[s].Prompt.Length + t - 1]);
                 targets.Add(sequences[s].Response[t]);
                 owners.Add(s);
             }

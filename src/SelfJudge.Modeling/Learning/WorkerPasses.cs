@@ -42,7 +42,10 @@ internal sealed class WorkerPasses : IDisposable
             foreach (var batch in WorkShares.Batches(shares[worker], i => lengths[i], _options.MaxTokensPerBatch))
             {
                 using var scope = Ops.Scope();
-                body(batch, new BatchPass(_policy, _reference, gradient, _options.GradientCheckpointing));
+                body(batch, new BatchPass(_policy, _reference, gradient, _options.GradientCheckpointing)
+                {
+                    SharesPrefixes = _options.SharePrefixes,
+                });
             }
         });
     }

@@ -1,4 +1,5 @@
 using SelfJudge.Modeling.Decoders;
+using SelfJudge.Modeling.Kernels;
 using SelfJudge.Modeling.Kernels.Cpu;
 using SelfJudge.Modeling.Learning;
 
@@ -66,18 +67,11 @@ public static class ModelMemory
             + (lora is null ? 0 : layers.Sum(i => projections.Where(p => lora.Targets(i, p)).Sum(p => Adapted(i, p))));
     }
 
-    /// <summary>Tokens for which a slot has room, when it is to hold a prompt and its longest answer.</summary>
-    public static int Capacity(DecoderConfig config, int prompt, int newTokens) =>
-        ((int)Math.Min(config.MaxPositionEmbeddings, (long)prompt + newTokens) + 31) / 32 * 32;
-
-    /// <summary>Slots that a cache has once it has taken in <paramref name="sequences"/>, so many at a time: it grows by halves.</summary>
-    public static int Slots(int sequences, int atATime)
+    /// <summary>Bytes of keys and values that the samples of one prompt take when all of them reach their limit.</summary>
+    public static long Samples(DecoderConfig config, int prompt, int samples, int newTokens)
     {
-        var slots = 0;
-        for (var taken = 0; taken < sequences; taken += atATime)
-            if (taken + atATime > slots)
-                slots = Math.Max(taken + atATime, slots * 3 / 2);
-        return slots;
+        var (shared, own) = KvCache.BlocksOf(config, prompt, newTokens);
+        return KeyValueCache(config, shared + (long)samples * own, CachedLayer.BlockTokens);
     }
 
     private static long Unnormed(DecoderConfig config) =>

@@ -81,7 +81,7 @@ public static class StageMemory
     }
 
     /// <summary>
-    /// All that the stage takes at its peak: what is held, the key-value cache, which stays once it has grown, the
+    /// All that the stage takes at its peak: what is held, the key-value cache if every answer reaches its limit, the
     /// activations of the largest of training, judging and prefill, which come one after the other (on a CPU packed copies of
     /// the matrices stand beside the last two, and are given back before a step, and the keys and values of what was judged beside all),
     /// and in the host's memory the copy of what is trained while a checkpoint is written.
@@ -112,7 +112,7 @@ public static class StageMemory
     }
 
     /// <summary>Sequences that all workers together generate at once.</summary>
-    public static int ActiveSequences(StageLoad load) => Sequences(load).Sum();
+    public static int ActiveSequences(StageLoad load) => ActivePrompts(load).Count() * load.Samples;
 
     private static long TrainingBytes(StageLoad load) =>
         PackedTokens(load.Trained, load.Workers, load.MaxTokensPerBatch)
@@ -130,11 +130,9 @@ public static class StageMemory
         load.IsCpu ? ModelMemory.PrefixCache(load.Config, load.Judged.Sum(n => (long)n), load.PrefixCacheBytes) : 0;
 
     private static long CacheBytes(StageLoad load) =>
-        Sequences(load).Sum(n =>
-            ModelMemory.KeyValueCache(load.Config, ModelMemory.Slots(n, load.Samples),
-                ModelMemory.Capacity(load.Config, load.Prompts.Max(), load.MaxNewTokens)));
+        ActivePrompts(load).Sum(prompt => ModelMemory.Samples(load.Config, prompt, load.Samples, load.MaxNewTokens));
 
-    private static IEnumerable<int> Sequences(StageLoad load) =>
-        WorkShares.Balance(load.Prompts, load.Workers)
-            .Select(share => Math.Min(share.Length, Math.Max(1, load.MaxActiveSequences / Math.Max(1, load.Samples))) * load.Samples);
+    // The longest prompts of each worker, as many as it samples at once.
+    private static IEnumerable<int> ActivePrompts(StageLoad load) => WorkShares.Balance(load.Prompts, load.Workers).SelectMany(share =>
+        share.Select(i => load.Prompts[i]).OrderDescending().Take(Math.Max(1, load.MaxActiveSequences / Math.Max(1, load.Samples))));
 }

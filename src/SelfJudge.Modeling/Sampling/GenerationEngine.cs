@@ -15,10 +15,6 @@ namespace SelfJudge.Modeling.Sampling;
 /// </summary>
 public sealed class GenerationEngine(DecoderModel model, int maxPrefillTokens) : IDisposable
 {
-    // New tokens that a sequence gets room for when it begins: a limit of many more is seldom reached, and the cache grows.
-    private const int RoomAhead = 1024;
-
-    private readonly KvCache _cache = new(model.Config, model.Weights.Buffer.Flat.device, model.Kernels);
     private readonly TokenSampler _sampler = new();
     private readonly List<Row> _rows = [];
 
@@ -28,23 +24,40 @@ public sealed class GenerationEngine(DecoderModel model, int maxPrefillTokens) :
     /// <summary>Tokens sampled since the engine was made.</summary>
     public long SampledTokens { get; private set; }
 
+    internal KvCache Cache { get; } = new(model.Config, model.Weights.Buffer.Flat.device, model.Kernels);
+
+    /// <summary>Blocks of the cache that its sequences take if all of them reach their limits.</summary>
+    internal long ReservedBlocks { get; private set; }
+
+    /// <summary>Tokens that the cache holds of the longest sequence after the next step.</summary>
+    internal int Longest => _rows.Max(r => Cache.Length(r.Slot)) + 1;
+
     /// <summary>Takes jobs in and draws the first token of every sample.</summary>
-    public void Admit(IReadOnlyList<GenerationJob> jobs, long policyVersion)
+    public void Admit(IReadOnlyList<GenerationJob> jobs, long policyVersion) =>
+        AdmitSamples([.. jobs.Select(job => (job, Range.All))], policyVersion);
+
+    /// <summary>The same for some of the samples of each job.</summary>
+    internal void AdmitSamples(IReadOnlyList<(GenerationJob Job, Range Samples)> jobs, long policyVersion)
     {
         foreach (var chunk in WorkShares.Batches([.. Enumerable.Range(0, jobs.Count)], i =>
-            jobs[i].Request.Prompt.Length, maxPrefillTokens))
+            jobs[i].Job.Request.Prompt.Length, maxPrefillTokens))
         {
             using var scope = Ops.Scope();
-            var requests = Array.ConvertAll(chunk, i => jobs[i].Request);
-            var slots = Array.ConvertAll(requests, r => _cache.Take(r.Seeds.Count, r.Prompt.Length + Math.Min(RoomAhead, MaxNewTokens(r))));
+            var requests = Array.ConvertAll(chunk, i => jobs[i].Job.Request);
+            var samples = Array.ConvertAll(chunk, i => jobs[i].Samples.GetOffsetAndLength(jobs[i].Job.Request.Seeds.Count));
+            var slots = Array.ConvertAll(samples, s => Cache.Take(s.Length));
             var batch = PackedBatch.Of(Array.ConvertAll(requests, r => (ReadOnlyMemory<int>)r.Prompt));
             var logits = Ops.Floats(Logits(batch, Array.ConvertAll(slots, s => s[0])));
             for (var i = 0; i < chunk.Length; i++)
             {
-                _cache.Fork(slots[i][0], slots[i][1..]);
+                Cache.Fork(slots[i][0], slots[i][1..]);
+                var (shared, own) = KvCache.BlocksOf(model.Config, requests[i].Prompt.Length, MaxNewTokens(requests[i]));
+                var reservation = new Reservation(shared, own, slots[i].Length);
+                ReservedBlocks += shared + (long)own * slots[i].Length;
                 for (var sample = 0; sample < slots[i].Length; sample++)
                 {
-                    var row = new Row(jobs[chunk[i]], sample, slots[i][sample], MaxNewTokens(requests[i]), policyVersion);
+                    var row = new Row(jobs[chunk[i]].Job, samples[i].Offset + sample, slots[i][sample], MaxNewTokens(requests[i]),
+                        policyVersion, reservation);
                     _rows.Add(row);
                     Draw(row, RowOf(logits, i));
                 }
@@ -61,8 +74,7 @@ public sealed class GenerationEngine(DecoderModel model, int maxPrefillTokens) :
             return;
         int[] tokens = new int[_rows.Count], slots = new int[_rows.Count], held = new int[_rows.Count];
         for (var i = 0; i < _rows.Count; i++)
-            (tokens[i], slots[i], held[i]) = (_rows[i].Ids[^1], _rows[i].Slot, _cache.Length(_rows[i].Slot));
-        _cache.Reserve(held.Max() + 1);
+            (tokens[i], slots[i], held[i]) = (_rows[i].Ids[^1], _rows[i].Slot, Cache.Length(_rows[i].Slot));
         using var scope = Ops.Scope();
         var logits = Ops.Floats(Logits(PackedBatch.Next(tokens, held), slots));
         for (var i = 0; i < _rows.Count; i++)
@@ -70,13 +82,13 @@ public sealed class GenerationEngine(DecoderModel model, int maxPrefillTokens) :
         RemoveFinished();
     }
 
-    public void Dispose() => _cache.Dispose();
+    public void Dispose() => Cache.Dispose();
 
     // Logits [sequences, vocab] of each sequence's last token, in host memory.
     private Tensor Logits(PackedBatch batch, int[] slots)
     {
         var last = batch.Tokens.Length == batch.Sequences ? null : ScalarReadings.LastRows(batch);
-        return Ops.ToHost(model.Logits(model.Hidden(batch, _cache, slots, last)));
+        return Ops.ToHost(model.Logits(model.Hidden(batch, Cache, slots, last)));
     }
 
     private ReadOnlySpan<float> RowOf(ReadOnlySpan<float> logits, int row) =>
@@ -114,7 +126,10 @@ public sealed class GenerationEngine(DecoderModel model, int maxPrefillTokens) :
     {
         foreach (var row in _rows)
             if (row.IsDone)
-                _cache.GiveBack(row.Slot);
+            {
+                Cache.GiveBack(row.Slot);
+                ReservedBlocks -= row.Reservation.EndSample();
+            }
         _rows.RemoveAll(static r => r.IsDone);
     }
 
@@ -122,8 +137,16 @@ public sealed class GenerationEngine(DecoderModel model, int maxPrefillTokens) :
     private int MaxNewTokens(SamplePrompt prompt) =>
         Math.Min(model.Config.MaxPositionEmbeddings - prompt.Prompt.Length, prompt.Options.MaxNewTokens);
 
-    private sealed class Row(GenerationJob job, int sample, int slot, int maxNewTokens, long policyVersion)
+    // The blocks that are set aside for samples of one prompt.
+    private sealed class Reservation(int shared, int own, int samples)
     {
+        // Returns the blocks that become free.
+        public int EndSample() => --samples == 0 ? own + shared : own;
+    }
+
+    private sealed class Row(GenerationJob job, int sample, int slot, int maxNewTokens, long policyVersion, Reservation reservation)
+    {
+        public Reservation Reservation { get; } = reservation;
         public GenerationJob Job { get; } = job;
         public int Sample { get; } = sample;
         public ulong Seed { get; } = job.Request.Seeds[sample];

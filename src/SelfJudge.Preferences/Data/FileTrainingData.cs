@@ -2,6 +2,7 @@ using System.IO.Hashing;
 using System.Runtime.InteropServices;
 using SelfJudge.Preferences.Randomness;
 using SelfJudge.Preferences.Recipes;
+using SelfJudge.Preferences.Settings;
 using SelfJudge.Preferences.Templates;
 
 namespace SelfJudge.Preferences.Data;
@@ -21,13 +22,13 @@ public sealed class FileTrainingData : TrainingData
     private readonly ulong _seed;
     private Tuple<long, int[]>? _order; // A reference, so that calls from several threads see a whole one.
 
-    public FileTrainingData(DataRecipe recipe, ulong seed)
+    public FileTrainingData(DataRecipe recipe, ulong seed, int revision = Revisions.Latest)
     {
         _seed = seed;
         var rows = new List<(UInt128 Key, string? Principle, double Weight, bool IsAnswer)>();
         foreach (var source in recipe.Pairs is null ? recipe.Sources : [new DataSource { Path = recipe.Pairs }])
             foreach (var pair in PreferenceFiles.StreamPairs(source.Path, seed, Report, recipe.MaxMalformed,
-                source.Columns ?? recipe.Columns))
+                source.Columns ?? recipe.Columns, revision))
             {
                 _pairs.Add(pair);
                 rows.Add((Key(pair.Prompt), pair.Principle, source.Weight, pair.IsAnswer));
@@ -41,7 +42,7 @@ public sealed class FileTrainingData : TrainingData
             else
                 training.AddRange(Enumerable.Repeat(i, Copies(rows[i].Weight, chance)));
         foreach (var extra in recipe.ExtraAnswers is null ? []
-            : PreferenceFiles.StreamPairs(recipe.ExtraAnswers, seed, new DataReport(), recipe.MaxMalformed))
+            : PreferenceFiles.StreamPairs(recipe.ExtraAnswers, seed, new DataReport(), recipe.MaxMalformed, null, revision))
             if (extra.Principle is null && !heldOut.Contains(Key(extra.Prompt)))
             {
                 answers.Add(_pairs.Count);

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using SelfJudge.Preferences.Randomness;
 using SelfJudge.Preferences.Recipes;
+using SelfJudge.Preferences.Settings;
 using SelfJudge.Preferences.Templates;
 
 namespace SelfJudge.Preferences.Data;
@@ -48,13 +49,8 @@ public static class PreferenceFiles
     /// <summary>Prompts with their answers: rows <c>{"prompt", "answer"}</c>, and what the console's <c>submit</c> writes. Every row must
     /// be one.</summary>
     /// <exception cref="DataException">A row is malformed, or there is none; the message names file and line.</exception>
-    public static IReadOnlyList<GivenAnswer> ReadAnswers(string path)
-    {
-        List<GivenAnswer> answers = [.. RowFiles.Find(path).SelectMany(f => RowFiles.Read(f)).Select(row =>
-            Understood(row, json => new GivenAnswer(KnownLayouts.Prompt(json), json.Text("answer"), AnswerTokens(json)), out var problem)
-                ?? throw new DataException($"{row.Place}: {problem}"))];
-        return answers.Count > 0 ? answers : throw new DataException($"{path}: holds no rows");
-    }
+    public static IReadOnlyList<GivenAnswer> ReadAnswers(string path) =>
+        ReadRows(path, row => new GivenAnswer(KnownLayouts.Prompt(row), row.Text("answer"), AnswerTokens(row)));
 
     /// <summary>The pairs of a path, each row accounted for in the report. Large data is not held in memory: a pair is read again whenever
     /// it is asked for.</summary>
@@ -68,8 +64,8 @@ public static class PreferenceFiles
 
     /// <summary>As <see cref="ReadPairs"/>, a pair at a time and once; what is wrong with the path as a whole is said at its end.</summary>
     public static IEnumerable<PreferenceExample> StreamPairs(string path, ulong seed, DataReport report, double maxMalformed,
-        ColumnPaths? columns = null) =>
-        Read(path, report, maxMalformed, RowLayouts.By(columns), (comparisons, number) =>
+        ColumnPaths? columns = null, int revision = Revisions.Latest) =>
+        Read(path, report, maxMalformed, RowLayouts.By(columns, revision), (comparisons, number) =>
         {
             var random = Draws(seed, number);
             var made = comparisons.Select(c => c.Pairs(random)).Select(m =>
@@ -77,6 +73,17 @@ public static class PreferenceFiles
             List<PreferenceExample> pairs = [.. made.Where(m => m.Skipped is null).SelectMany(m => m.Pairs)];
             return (pairs, pairs.Count > 0 ? null : made.Select(m => m.Skipped).FirstOrDefault() ?? "no responses to compare");
         });
+
+    /// <summary>Rows of JSON or JSON Lines in a layout of the caller's own. Every row must be one.</summary>
+    /// <param name="read">Says what is wrong with a row by a <see cref="FormatException"/>.</param>
+    /// <exception cref="DataException">A row is malformed, or there is none; the message names file and line.</exception>
+    public static IReadOnlyList<T> ReadRows<T>(string path, Func<JsonElement, T> read)
+        where T : class
+    {
+        List<T> rows = [.. RowFiles.Find(path).SelectMany(f => RowFiles.Read(f))
+            .Select(row => Understood(row, read, out var problem) ?? throw new DataException($"{row.Place}: {problem}"))];
+        return rows.Count > 0 ? rows : throw new DataException($"{path}: holds no rows");
+    }
 
     /// <summary>Draws among a row's responses.</summary>
     internal static CounterRandom Draws(ulong seed, long row) => new(Seeds.Derive(Seeds.Derive(seed, "rejected"), row));
@@ -139,7 +146,7 @@ public static class PreferenceFiles
             return row.Value is { } value ? read(value) : null;
         }
         // InvalidOperationException: a text that is not UTF-8
-        catch (Exception e) when (e is InvalidOperationException or KeyNotFoundException)
+        catch (Exception e) when (e is InvalidOperationException or KeyNotFoundException or FormatException)
         {
             problem = e.Message;
             return null;

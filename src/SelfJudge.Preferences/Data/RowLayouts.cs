@@ -1,5 +1,6 @@
 using System.Text.Json;
 using SelfJudge.Preferences.Recipes;
+using SelfJudge.Preferences.Settings;
 
 namespace SelfJudge.Preferences.Data;
 
@@ -14,19 +15,21 @@ internal sealed class RowLayouts
     private readonly IReadOnlyList<RowLayout> _pairs, _answers;
     private readonly RowLayout? _given, _otherwise;
 
-    private RowLayouts(RowLayout? otherwise) =>
-        (_pairs, _answers, _otherwise) = (KnownLayouts.Pairs, KnownLayouts.Answers, otherwise);
+    private RowLayouts(IReadOnlyList<RowLayout> pairs, RowLayout? otherwise) =>
+        (_pairs, _answers, _otherwise) = (pairs, KnownLayouts.Answers, otherwise);
 
     private RowLayouts(ColumnPaths columns) => (_pairs, _answers, _given) = ([], [], NamedColumns.Layout(columns));
 
     /// <summary>Those that are known.</summary>
-    public static RowLayouts Known { get; } = new(otherwise: null);
+    public static RowLayouts Known { get; } = new(KnownLayouts.Pairs, null);
 
     /// <summary>Those that are known, and prompts alone.</summary>
-    public static RowLayouts OfPrompts { get; } = new(KnownLayouts.Prompts);
+    public static RowLayouts OfPrompts { get; } = new(KnownLayouts.Pairs, KnownLayouts.Prompts);
 
     /// <summary>The one that a user describes, or else those that are known.</summary>
-    public static RowLayouts By(ColumnPaths? columns) => columns is null ? Known : new(columns);
+    public static RowLayouts By(ColumnPaths? columns, int revision = Revisions.Latest) =>
+        columns is not null ? new(columns) : revision > Revisions.First ? Known
+        : new([.. KnownLayouts.Pairs.Select(l => l == UltraFeedback.Layout ? UltraFeedback.FirstRevision : l)], null);
 
     /// <summary>What rows are to have, for messages.</summary>
     public string Expected => _given is not null ? $"Rows are to have {string.Join(", ", _given.Columns.Select(c => $"\"{c}\""))}"

@@ -15,38 +15,43 @@ internal static class UltraFeedback
     private static readonly string[] RationaleKeys = ["Rationale For Rating", "Rationale"];
 
     public static RowLayout Layout { get; } = new("UltraFeedback", ["instruction", "completions"],
-        "the completion of the highest mean rating against one drawn from the others; and for each principle a pair that its ratings tell "
-        + "apart, for judge templates of that principle", Read)
+        "the completion of the highest mean rating against one drawn from those rated lower; and for each principle a pair that its "
+        + "ratings tell apart, for judge templates of that principle", record => Read(record, rejectsEquals: false))
     {
         Keys = ["response", "custom_system_prompt", "annotations", Rating, .. Principles, .. RationaleKeys],
     };
+
+    /// <summary>As runs of the first revision read it: a completion that is rated as high as the best may be the rejected one.</summary>
+    public static RowLayout FirstRevision { get; } = Layout with { Read = rows => [Read(rows[0], rejectsEquals: true)] };
 
     private sealed record Completion(string Text, string? System, IReadOnlyDictionary<string, (double Rating, string? Rationale)> Ratings)
     {
         public double Mean => Ratings.Values.Average(r => r.Rating);
     }
 
-    private static RowComparison Read(JsonElement record)
+    private static RowComparison Read(JsonElement record, bool rejectsEquals)
     {
         IReadOnlyList<Turn> prompt = [new Turn(Role.User, record.Text("instruction"))];
-        return new RowComparison(prompt, random => Pairs(prompt, record, random) is { Count: > 0 } pairs ? new(pairs, null)
-            : new([], "fewer than two rated completions"));
+        return new RowComparison(prompt, random => Pairs(prompt, record, random, rejectsEquals));
     }
 
-    // The overall pair, then one of each principle on which two completions differ; none where fewer than two completions are rated.
-    private static List<PreferenceExample> Pairs(IReadOnlyList<Turn> prompt, JsonElement record, CounterRandom random)
+    // The overall pair, then one of each principle on which two completions differ.
+    private static PreparedPairs Pairs(IReadOnlyList<Turn> prompt, JsonElement record, CounterRandom random, bool rejectsEquals)
     {
-        // Equally rated, the longer response is taken for the better.
+        // Of several that are rated highest, the longest is chosen.
         var ranked = record.Items("completions").Select(Completed).Where(c => c.Ratings.Count > 0 && c.Text.Length > 0)
             .OrderByDescending(c => c.Mean).ThenByDescending(c => c.Text.Length).DistinctBy(c => c.Text).ToList();
         if (ranked.Count < 2)
-            return [];
-        var pairs = new List<PreferenceExample> { new(prompt, ranked[0].Text, ranked[1 + random.Below(ranked.Count - 1)].Text,
+            return new([], "fewer than two rated completions");
+        var lower = ranked.Skip(1).Where(c => rejectsEquals || c.Mean < ranked[0].Mean).ToList();
+        if (lower.Count == 0)
+            return new([], "neither response is preferred");
+        var pairs = new List<PreferenceExample> { new(prompt, ranked[0].Text, lower[random.Below(lower.Count)].Text,
             PolicySystem: ranked[0].System) };
         foreach (var principle in Principles)
             if (PairOf(prompt, ranked, principle, random) is { } pair)
                 pairs.Add(pair);
-        return pairs;
+        return new(pairs, null);
     }
 
     private static PreferenceExample? PairOf(IReadOnlyList<Turn> prompt, IReadOnlyList<Completion> ranked, string principle,

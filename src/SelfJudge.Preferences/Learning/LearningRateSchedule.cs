@@ -1,13 +1,19 @@
+using SelfJudge.Preferences.Settings;
+
 namespace SelfJudge.Preferences.Learning;
 
 /// <summary>What becomes of the learning rate after its warm-up: it stays, or goes down half a cosine to zero.</summary>
 public enum DecayShape { Constant, Cosine }
 
-/// <summary>Linear warm-up to a peak, then constant or down a half cosine to zero.</summary>
+/// <summary>Linear warm-up to a peak, then constant or down a half cosine. As in transformers, the cosine begins at the
+/// peak and reaches zero after the last step, so every step learns.</summary>
 /// <param name="WarmupSteps">Step <c>WarmupSteps</c> is the first at the peak.</param>
-/// <param name="TotalSteps">Where the cosine reaches zero.</param>
+/// <param name="TotalSteps">The last step.</param>
 public sealed record LearningRateSchedule(double Peak, int WarmupSteps, DecayShape Decay, int TotalSteps)
 {
+    /// <summary>In the first revision the cosine is one step ahead, and the last step has a rate of 0.</summary>
+    public int Revision { get; init; } = Revisions.Latest;
+
     /// <summary>The learning rate of a step, counted from 1.</summary>
     public double At(int step)
     {
@@ -15,7 +21,8 @@ public sealed record LearningRateSchedule(double Peak, int WarmupSteps, DecaySha
             return Peak * step / Math.Max(1, WarmupSteps);
         if (Decay == DecayShape.Constant)
             return Peak;
-        var progress = Math.Min(1, (double)(step - WarmupSteps) / Math.Max(1, TotalSteps - WarmupSteps));
+        var done = Revision == Revisions.First ? step : step - 1;
+        var progress = Math.Min(1, (double)(done - WarmupSteps) / Math.Max(1, TotalSteps - WarmupSteps));
         return Peak * (1 + Math.Cos(Math.PI * progress)) / 2;
     }
 }

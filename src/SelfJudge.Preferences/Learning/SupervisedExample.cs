@@ -52,6 +52,32 @@ public sealed record PartWeights(
         _ => 0,
     };
 
+    /// <summary>What recipes and metrics call a part.</summary>
+    public static string NameOf(TokenPart part) => part switch
+    {
+        TokenPart.Response => "response",
+        TokenPart.JudgeToken => "judge_token",
+        TokenPart.Rationale => "rationale",
+        _ => "judge_prompt",
+    };
+
+    /// <summary>How many tokens of each part a batch predicts. Indexed by <see cref="TokenPart"/>.</summary>
+    public static int[] Count(IEnumerable<SupervisedExample> examples)
+    {
+        var counts = new int[Enum.GetValues<TokenPart>().Length];
+        foreach (var example in examples)
+            foreach (var part in example.Parts.Skip(1)) // Nothing predicts a sequence's first token.
+                counts[(int)part]++;
+        return counts;
+    }
+
+    /// <summary>Each part's share of all the weight in a batch's loss, indexed likewise.</summary>
+    public double[] Shares(IReadOnlyList<int> counts)
+    {
+        double[] weights = [.. TokenWeights(counts).Zip(counts, (weight, count) => weight * count)];
+        return Array.ConvertAll(weights, w => w == 0 ? 0 : w / weights.Sum());
+    }
+
     /// <summary>
     /// The weight of one token of each part in the loss −Σ weight·log p, given how many tokens of each part the batch
     /// holds. Indexed by <see cref="TokenPart"/>.

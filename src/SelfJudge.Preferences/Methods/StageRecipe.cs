@@ -89,7 +89,7 @@ public sealed record StageRecipe
         + "judges it against a blank one, and the likelihood of its judge token is the reward (Table 3).")]
     public string? Reward { get; init; }
 
-    [Setting("The temperature β of the acceptance, on the scale of the judge's likelihoods.", AtLeast = 1e-6, AtMost = 1000)]
+    [Setting("The temperature β of the acceptance, on the scale of the judge's log-odds.", AtLeast = 1e-6, AtMost = 1000)]
     public double AcceptanceBeta { get; init; } = 0.1;
 
     [Setting("Steps that only gather samples, before those that learn.", AtLeast = 0)]
@@ -175,6 +175,10 @@ public sealed record OptimizerRecipe
     [Setting("Keep only what enters each layer and compute the rest again in the backward pass: the same gradients, a fraction of the "
         + "memory for activations, a third more time.")]
     public bool GradientCheckpointing { get; init; }
+
+    [Setting("In cross-entropy and preference losses, tokens that several sequences of a batch begin with (a system message, the prompt "
+        + "of a pair) pass through the model once. It is faster, and the gradient differs only by rounding.")]
+    public bool SharePrefixes { get; init; }
 }
 
 /// <summary>A LoRA adapter.</summary>

@@ -14,6 +14,10 @@ public sealed record Recipe
     [Setting("All randomness of the run derives from it.")]
     public ulong Seed { get; init; } = 1;
 
+    [Setting("The rules by which the run computes. 1: those of version 0.1.0, which runs that it began keep. 2: with the corrections "
+        + "that the change log lists for 0.2.0.", AtLeast = Revisions.First, AtMost = Revisions.Latest)]
+    public int Revision { get; init; } = Revisions.Latest;
+
     [Setting("Requests of a step form batches of fixed composition, so that on a CPU the run repeats bit for bit.")]
     public bool Deterministic { get; init; } = true;
 
@@ -41,6 +45,10 @@ public sealed record Recipe
     [Setting("Checkpoints kept; older ones are deleted. At least 2, so that a damaged one has one before it.", AtLeast = 2,
         AtMost = 1_000_000)]
     public int KeepCheckpoints { get; init; } = 2;
+
+    [Setting("A step that ends this many minutes after the last checkpoint writes one, whatever its stage's checkpoint_every says; 0 "
+        + "goes by steps alone.", AtLeast = 0, AtMost = 1_000_000)]
+    public double CheckpointMinutes { get; init; } = 5;
 
     /// <summary>
     /// The recipe with what follows from the rest of it. On files that hold prompts out, a run whose recipe has no evaluation

@@ -23,7 +23,11 @@ internal sealed partial class RecipeBinder(bool ofRun)
 
     /// <exception cref="RecipeException">A key is unknown, missing, belongs to another method, or has a value that it does not
     /// take.</exception>
-    public Recipe Bind(YamlMap root) => (Recipe)Group(root, typeof(Recipe), "", root.Place, null);
+    public Recipe Bind(YamlMap root)
+    {
+        var recipe = (Recipe)Group(root, typeof(Recipe), "", root.Place, null);
+        return ofRun && !root.Entries.ContainsKey("revision") ? recipe with { Revision = Revisions.First } : recipe;
+    }
 
     private object Group(YamlMap map, Type type, string path, string place, MethodSpec? method)
     {

@@ -1,5 +1,6 @@
 using SelfJudge.Preferences.Judging;
 using SelfJudge.Preferences.Randomness;
+using SelfJudge.Preferences.Settings;
 
 namespace SelfJudge.Preferences.Tournaments;
 
@@ -16,8 +17,8 @@ public sealed record Match(int Round, int First, int Second, int Winner, Verdict
 
 /// <summary>
 /// A single-elimination bracket (section 3.3): N − 1 matches in ⌈log₂ N⌉ rounds. The order of entry is shuffled by a
-/// seed; where a round has an odd count its last entrant goes on without a match. Value semantics: playing a round
-/// returns a new bracket.
+/// seed; where a round has an odd count its last entrant goes on without a match, and stands first from then on, so that nobody has
+/// two byes. Playing a round returns a new bracket.
 /// </summary>
 /// <param name="Standing">Completions still in, in bracket order.</param>
 /// <param name="Matches">What was played so far, in order.</param>
@@ -51,7 +52,10 @@ public sealed record Bracket(IReadOnlyList<int> Seeding, IReadOnlyList<int> Stan
         [.. Enumerable.Range(0, Standing.Count / 2).Select(i => new Pairing(Standing[2 * i], Standing[2 * i + 1]))];
 
     /// <summary>The bracket after a round, given its verdicts in the order of <see cref="NextRound"/>. A tie sends the first on.</summary>
-    public Bracket Play(IReadOnlyList<Verdict> verdicts)
+    public Bracket Play(IReadOnlyList<Verdict> verdicts) => Play(verdicts, Revisions.Latest);
+
+    /// <summary>The same by the rules of a revision: in the first, an entrant stays last after a bye.</summary>
+    public Bracket Play(IReadOnlyList<Verdict> verdicts, int revision)
     {
         var pairings = NextRound;
         if (verdicts.Count != pairings.Count)
@@ -60,7 +64,7 @@ public sealed record Bracket(IReadOnlyList<int> Seeding, IReadOnlyList<int> Stan
         var played = Played(pairings, verdicts);
         var standing = played.Select(m => m.Winner).ToList();
         if (Standing.Count % 2 == 1)
-            standing.Add(Standing[^1]);
+            standing.Insert(revision == Revisions.First ? standing.Count : 0, Standing[^1]);
         return this with { Standing = standing, Matches = [.. Matches, .. played], Round = Round + 1 };
     }
 

@@ -21,6 +21,17 @@ internal static class RequestedRecipes
         return Check(request);
     }
 
+    /// <summary>The request at the revision of the run that its folder holds already, if that is an earlier one.</summary>
+    /// <exception cref="RecipeException">The request's recipe or the folder's is wrong.</exception>
+    public static RunRequest AsBegun(RunRequest request)
+    {
+        var folder = new RunFolder(request.Folder);
+        if (!RunMarker.IsRun(folder) || !File.Exists(folder.Recipe))
+            return request;
+        var (asked, begun) = (Of(request), RecipeFile.LoadOfRun(folder.Recipe).Revision);
+        return begun < asked.Revision ? request with { Recipe = RecipeFile.Render(asked with { Revision = begun }) } : request;
+    }
+
     /// <summary>The recipe of a run that is to begin, parsed and checked anew: what it names may be another thing by now.</summary>
     /// <exception cref="RecipeException">It is wrong, or names something by a path that means something else in every process.</exception>
     public static Recipe Check(RunRequest request)

@@ -1,9 +1,11 @@
 using SelfJudge.Modeling.Learning;
 using SelfJudge.Modeling.Tokenizers;
 using SelfJudge.Preferences.Data;
+using SelfJudge.Preferences.Learning;
 using SelfJudge.Preferences.Methods;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Preferences.Templates;
+using SelfJudge.Runs.Stages;
 
 namespace SelfJudge.Runs.Planning;
 
@@ -90,6 +92,18 @@ public static class DataFit
                     lengths.Truncated > WarnAbove * lengths.Count));
         }
         return notes;
+    }
+
+    /// <summary>What each part weighs in the loss of the stages that teach judging, by their first step.</summary>
+    public static IEnumerable<FitNote> LossShares(Recipe recipe, TrainingData data, PromptEncoder encoder)
+    {
+        foreach (var stage in recipe.Stages.Where(s => s.JudgePairs > 0))
+        {
+            var shares = stage.LossWeights.Shares(PartWeights.Count(new StageBatches(recipe, stage, data, encoder).Supervised(0)));
+            var parts = Enum.GetValues<TokenPart>().Where(p => shares[(int)p] > 0)
+                .Select(p => $"{PartWeights.NameOf(p)} {100 * shares[(int)p]:0.#} %");
+            yield return new FitNote($"{stage.Name} weighs {string.Join(", ", parts)}", false);
+        }
     }
 
     // Evenly over the data. Returns which were looked at, where it is not all.

@@ -16,7 +16,7 @@ public static class TablesReport
     {
         var html = new StringBuilder();
         html.Append($"<!doctype html><html lang=en><head><meta charset=utf-8><meta name=viewport "
-            + $"content=\"width=device-width\"><title>The paper's tables · SelfJudge.Actors</title><style>{HtmlReport.Style} .no {{ "
+            + $"content=\"width=device-width\"><title>The paper's tables · SelfJudge.Actors</title><style>{ReportStyle.Css} .no {{ "
             + $"color: #dc2626; font-weight: 600; }} .yes {{ color: #059669; }} table.cells td:nth-child(-n+6) {{ white-space: nowrap; }} "
             + $"table.holds td:not(.text) {{ white-space: nowrap; }} table.cells td:nth-child(7) {{ min-width: 12em; "
             + $"}}</style></head><body>");

@@ -4,6 +4,7 @@ using SelfJudge.Preferences.Learning;
 using SelfJudge.Preferences.Methods;
 using SelfJudge.Preferences.Randomness;
 using SelfJudge.Preferences.Recipes;
+using SelfJudge.Preferences.Settings;
 
 namespace SelfJudge.Runs.Stages;
 
@@ -13,11 +14,11 @@ namespace SelfJudge.Runs.Stages;
 /// </summary>
 internal sealed class RestImprovement(Recipe recipe, StageRecipe stage, IReadOnlyList<RewardedResponse> samples)
 {
-    private readonly IReadOnlyList<int>[] _filtered = [.. stage.Thresholds.Select((q, i) =>
+    private readonly (IReadOnlyList<int> Above, EpochOrder Order)[] _filtered = [.. stage.Thresholds.Select((q, i) =>
     {
         var above = RewardThreshold.Above([.. samples.Select(s => s.Reward)], q);
-        return CounterRandom.Permutation(above.Count, Seeds.Derive(Seeds.Derive(recipe.Seed, $"{stage.Name}/improve"), i))
-            .Select(p => above[p]).ToList();
+        var seed = Seeds.Derive(Seeds.Derive(recipe.Seed, $"{stage.Name}/improve"), i);
+        return (above, new EpochOrder(above.Count, seed, reshuffles: recipe.Revision > Revisions.First));
     })];
 
     /// <summary>The threshold that a step of the stage is under, and its place among that threshold's steps.</summary>
@@ -40,10 +41,10 @@ internal sealed class RestImprovement(Recipe recipe, StageRecipe stage, IReadOnl
     public IReadOnlyList<SupervisedExample> Examples(int step)
     {
         var (threshold, at) = PhaseOf(stage, step);
-        var order = _filtered[threshold];
+        var (above, order) = _filtered[threshold];
         var made = new Dictionary<int, SupervisedExample>();
         return [.. Enumerable.Range(0, stage.PolicyExamples)
-            .Select(i => Example(order[(int)(((long)at * stage.PolicyExamples + i) % order.Count)]))];
+            .Select(i => Example(above[order[(long)at * stage.PolicyExamples + i]]))];
 
         SupervisedExample Example(int i) =>
             made.TryGetValue(i, out var known) ? known : made[i] = ExampleBuilder.Sampled(samples[i].Prompt, samples[i].Response);

@@ -5,25 +5,24 @@ using SelfJudge.Preferences.Learning;
 using SelfJudge.Preferences.Methods;
 using SelfJudge.Preferences.Randomness;
 using SelfJudge.Preferences.Recipes;
+using SelfJudge.Preferences.Settings;
 using SelfJudge.Preferences.Templates;
 
 namespace SelfJudge.Runs.Stages;
 
 /// <summary>What each step of a supervised or offline stage learns from: a function of recipe, data and step. The data is gone through in
-/// an order of the stage's own, again and again.</summary>
+/// a new order in each epoch.</summary>
 internal sealed class StageBatches(Recipe recipe, StageRecipe stage, TrainingData data, PromptEncoder encoder)
 {
     private readonly JudgeTemplate[] _templates = [.. recipe.TemplatesOf(stage).Select(JudgeTemplate.ByName)];
-    private readonly int[] _answerOrder = CounterRandom.Permutation(data.Answers.Count,
-        Seeds.Derive(recipe.Seed, $"{stage.Name}/policy order"));
-    private readonly int[] _pairOrder = CounterRandom.Permutation(data.Pairs.Count,
-        Seeds.Derive(recipe.Seed, $"{stage.Name}/policy order"));
+    private readonly EpochOrder _answerOrder = OrderOf(recipe, data.Answers.Count, $"{stage.Name}/policy order");
+    private readonly EpochOrder _pairOrder = OrderOf(recipe, data.Pairs.Count, $"{stage.Name}/policy order");
     // A template of a principle learns that principle's own pairs.
-    private readonly Dictionary<string, (IReadOnlyList<PreferenceExample> Pairs, int[] Order)> _judged = recipe.TemplatesOf(stage)
+    private readonly Dictionary<string, (IReadOnlyList<PreferenceExample> Pairs, EpochOrder Order)> _judged = recipe.TemplatesOf(stage)
         .Distinct().Select(JudgeTemplate.ByName).DistinctBy(t => t.Name).ToDictionary(t => t.Name, t =>
     {
         var pairs = data.JudgePairs(t, stage.Rationale);
-        return (pairs, CounterRandom.Permutation(pairs.Count, Seeds.Derive(recipe.Seed, $"{stage.Name}/judge order")));
+        return (pairs, OrderOf(recipe, pairs.Count, $"{stage.Name}/judge order"));
     });
 
     /// <summary>All that a step learns from.</summary>
@@ -36,12 +35,12 @@ internal sealed class StageBatches(Recipe recipe, StageRecipe stage, TrainingDat
         var examples = new List<SupervisedExample>();
         for (var i = 0; i < stage.PolicyExamples; i++)
             examples.Add(ExampleBuilder.Policy(encoder,
-                data.Answers[_answerOrder[((long)step * stage.PolicyExamples + i) % _answerOrder.Length]]));
+                data.Answers[_answerOrder[(long)step * stage.PolicyExamples + i]]));
         for (var i = 0; i < stage.JudgePairs; i++)
             foreach (var template in _templates)
             {
                 var (pairs, order) = _judged[template.Name];
-                var pair = pairs[order[((long)step * stage.JudgePairs + i) % order.Length]];
+                var pair = pairs[order[(long)step * stage.JudgePairs + i]];
                 examples.Add(ExampleBuilder.Judge(encoder, template, pair, swapped: false, stage.Rationale));
                 examples.Add(ExampleBuilder.Judge(encoder, template, pair, swapped: true, stage.Rationale));
             }
@@ -53,5 +52,8 @@ internal sealed class StageBatches(Recipe recipe, StageRecipe stage, TrainingDat
 
     /// <summary>The pairs of a step as the data has them.</summary>
     public IEnumerable<PreferenceExample> OfflineExamples(int step) =>
-        Enumerable.Range(0, stage.Prompts).Select(i => data.Pairs[_pairOrder[((long)step * stage.Prompts + i) % _pairOrder.Length]]);
+        Enumerable.Range(0, stage.Prompts).Select(i => data.Pairs[_pairOrder[(long)step * stage.Prompts + i]]);
+
+    private static EpochOrder OrderOf(Recipe recipe, int count, string purpose) =>
+        new(count, Seeds.Derive(recipe.Seed, purpose), reshuffles: recipe.Revision > Revisions.First);
 }

@@ -1,9 +1,11 @@
 using SelfJudge.Modeling.Decoders;
 using SelfJudge.Modeling.Hosting;
 using SelfJudge.Modeling.Learning;
+using SelfJudge.Preferences.Learning;
 using SelfJudge.Preferences.Methods;
 using SelfJudge.Preferences.Randomness;
 using SelfJudge.Preferences.Recipes;
+using SelfJudge.Preferences.Settings;
 using SelfJudge.Runs.Models;
 
 namespace SelfJudge.Runs.Stages;
@@ -17,6 +19,15 @@ internal static class StageSpec
             Seeds.Derive(recipe.Seed, $"{stage.Name}/adapter"), ToOptions(stage.Optimizer))
         { Head = HeadOf(stage.Spec), Loss = stage.Loss };
 
+    /// <summary>The learning rate of a stage's step, counted from 1. Steps that only gather samples use up none of the schedule.</summary>
+    public static double RateAt(Recipe recipe, StageRecipe stage, int step)
+    {
+        var gathering = stage.Spec.Gathers && recipe.Revision > Revisions.First ? stage.GrowSteps : 0;
+        var steps = stage.Steps - gathering;
+        var schedule = new LearningRateSchedule(stage.LearningRate, (int)Math.Round(stage.Warmup * steps), stage.Schedule, steps);
+        return (schedule with { Revision = recipe.Revision }).At(Math.Max(0, step - gathering));
+    }
+
     /// <summary>The shape of an adapter; null where there is none.</summary>
     public static LoraConfig? ToLora(AdapterRecipe? adapter) => adapter is { } a ? new LoraConfig(a.R, a.Alpha, a.Targets) : null;
 
@@ -28,5 +39,8 @@ internal static class StageSpec
     };
 
     private static OptimizerOptions ToOptions(OptimizerRecipe o) =>
-        new(o.Beta1, o.Beta2, 1e-8, o.WeightDecay, o.ClipNorm, o.MaxTokensPerBatch, o.GradientCheckpointing);
+        new(o.Beta1, o.Beta2, 1e-8, o.WeightDecay, o.ClipNorm, o.MaxTokensPerBatch, o.GradientCheckpointing)
+        {
+            SharePrefixes = o.SharePrefixes,
+        };
 }

@@ -28,7 +28,6 @@ internal sealed partial class StageTraining : IAsyncDisposable
     private readonly IPolicyTraining _training;
     private readonly TrainingData _data;
     private readonly StageBatches _batches;
-    private readonly LearningRateSchedule _schedule;
     private readonly CheckpointStore _checkpoints;
     private readonly MetricsLog _metrics;
     private readonly TripletLog _triplets;
@@ -43,7 +42,7 @@ internal sealed partial class StageTraining : IAsyncDisposable
     private RestImprovement? _improvement;
     private IReadOnlyList<MetricsRow> _recent; // what the next alarm goes by
     private HostTotals _totals;
-    private long _stepEnded;
+    private long _stepEnded, _checkpointed;
 
     private StageTraining(Recipe recipe, StageRecipe stage, RunFolder folder, TrainingData data, IModelHost host, ChatJudges chats,
         IPolicyTraining training, string initialModel, StageFeedback feedback, CheckpointStore checkpoints, long epoch,
@@ -53,7 +52,7 @@ internal sealed partial class StageTraining : IAsyncDisposable
         (_host, _chats, _training, _data, _folder, _checkpoints, Epoch, _startedFrom, _totals, _stepEnded) =
             (host, chats, training, data, folder, checkpoints, epoch, startedFrom, host.Status.Totals, host.Time.GetTimestamp());
         _batches = new StageBatches(recipe, stage, data, host.EncoderOf(training.Policy));
-        _schedule = new LearningRateSchedule(stage.LearningRate, (int)Math.Round(stage.Warmup * stage.Steps), stage.Schedule, stage.Steps);
+        _checkpointed = _stepEnded;
         _stepsBefore = recipe.Stages.TakeWhile(s => s.Name != stage.Name).Sum(s => (long)s.Steps);
         _metrics = new MetricsLog(folder, stage.Name, RunStep);
         (_recent, Alarm) = (_metrics.Earlier, JudgeAlarm.First(stage, _metrics.Earlier));
@@ -147,7 +146,7 @@ internal sealed partial class StageTraining : IAsyncDisposable
     /// <summary>The next step of a supervised or offline stage.</summary>
     public async Task<IReadOnlyDictionary<string, double>> StepOnData()
     {
-        var (step, rate) = (Progress.Step, _schedule.At(Progress.Step + 1));
+        var (step, rate) = (Progress.Step, StageSpec.RateAt(Recipe, Stage, Progress.Step + 1));
         var material = Stage.Spec.IsRollout ? new StepMaterial { Examples = (await Improvement()).Examples(step) } : await Material(step);
         var objective = StepObjectives.Of(Stage, material)
             ?? throw new InvalidOperationException($"stage {Stage.Name}, step {step + 1} has nothing to learn from");
@@ -168,8 +167,11 @@ internal sealed partial class StageTraining : IAsyncDisposable
     }
 
     /// <summary>What a step has to learn from the triplets of its prompts.</summary>
-    public TripletStep Prepare(IReadOnlyList<TripletBatch> batches) =>
-        TripletStep.Of(Stage, batches, PolicyVersion, Progress.KlCoefficient);
+    public TripletStep Prepare(IReadOnlyList<TripletBatch> batches)
+    {
+        var step = TripletStep.Of(Stage, batches, PolicyVersion, Progress.KlCoefficient);
+        return step with { Objective = StepObjectives.AsSampled(step.Objective, Recipe, Stage, Progress.Step) };
+    }
 
     /// <summary>What a shard of a step adds to its gradient.</summary>
     public Task<ShardGradient> Gradient(PreferenceObjective shard) => _training.GradientAsync(shard);
@@ -181,7 +183,7 @@ internal sealed partial class StageTraining : IAsyncDisposable
     /// <returns>The policy's version once the step is made, and the step.</returns>
     public (long PolicyVersion, Task<IReadOnlyDictionary<string, double>> Step) BeginOnTriplets(TripletStep step, long duplicates)
     {
-        var (version, rate) = (PolicyVersion, _schedule.At(Progress.Step + 1));
+        var (version, rate) = (PolicyVersion, StageSpec.RateAt(Recipe, Stage, Progress.Step + 1));
         var (batches, fresh, stale, objective) = step;
         var training = objective is null ? null : _training.StepAsync(objective, rate);
         return (training is null ? version : version + 1, Finish());
@@ -264,8 +266,10 @@ internal sealed partial class StageTraining : IAsyncDisposable
         Alarm ??= JudgeAlarm.First(Stage, _recent = [.. _recent.TakeLast(JudgeAlarm.MostSteps - 1), row]);
         _played.AddRange(trained.SelectMany(b => TripletRow.Of(RunStep, b, _data.PromptOf(Stage, b.Step, b.PromptIndex))));
         _rewarded.AddRange(sampled.SelectMany(b => b.Rewarded.Select(r => SampleRow.Of(RunStep, b, r))));
-        if (Progress.Step % Stage.CheckpointEvery == 0 || IsDone || Progress.Step == SelectedStep)
+        var isDue = Recipe.CheckpointMinutes > 0 && _host.Time.GetElapsedTime(_checkpointed).TotalMinutes >= Recipe.CheckpointMinutes;
+        if (isDue || Progress.Step % Stage.CheckpointEvery == 0 || IsDone || Progress.Step == SelectedStep)
         {
+            _checkpointed = _stepEnded;
             await Durable; // from here on nobody reads the snapshot before
             var snapshot = _snapshot = await _training.SnapshotAsync(_snapshot);
             var state = new CheckpointState(RunStep, Stage.Name, Progress.Step, Epoch, _host.Workers, Progress.ToCounters())

@@ -2,6 +2,9 @@ using SelfJudge.Modeling.Learning;
 using SelfJudge.Modeling.Learning.Objectives;
 using SelfJudge.Preferences.Learning;
 using SelfJudge.Preferences.Methods;
+using SelfJudge.Preferences.Randomness;
+using SelfJudge.Preferences.Recipes;
+using SelfJudge.Preferences.Settings;
 
 namespace SelfJudge.Runs.Stages;
 
@@ -23,12 +26,20 @@ internal static class StepObjectives
         _ => throw new ArgumentException($"method {stage.Spec.Name} has no objective"),
     };
 
+    /// <summary>Tells a policy gradient the temperature that its samples were drawn at, and gives its mini-batches their order.</summary>
+    public static Objective? AsSampled(Objective? objective, Recipe recipe, StageRecipe stage, int step) =>
+        objective is not PolicyGradientObjective gradient || recipe.Revision == Revisions.First ? objective : gradient with
+        {
+            Temperature = recipe.Sampling.Temperature > 0 ? recipe.Sampling.Temperature : 1,
+            ShuffleSeed = Seeds.Derive(Seeds.Derive(recipe.Seed, $"{stage.Name}/mini-batches"), step),
+        };
+
     // A method that gathers rewarded samples takes its examples from what it has gathered, and has none until then.
     private static IReadOnlyList<SupervisedExample> Examples(MethodSpec method, StepMaterial material) =>
         method.IsRewarded && !method.Gathers ? BestOfEach(material.Rewarded) : material.Examples;
 
     private static SupervisedObjective? CrossEntropy(StageRecipe stage, IReadOnlyList<SupervisedExample> examples) =>
-        examples.Count == 0 ? null : new SupervisedObjective(examples, stage.LossWeights);
+        examples.Count == 0 ? null : new SupervisedObjective(examples, stage.LossWeights) { InTwos = stage.Optimizer.SharePrefixes };
 
     private static IReadOnlyList<SupervisedExample> BestOfEach(IReadOnlyList<IReadOnlyList<RewardedResponse>> rewarded) =>
         [.. from samples in rewarded

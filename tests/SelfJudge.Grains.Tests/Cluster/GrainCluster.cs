@@ -36,7 +36,7 @@ internal sealed class GrainCluster : IAsyncDisposable
     /// <summary>A silo for each host; null makes one without.</summary>
     public static async Task<GrainCluster> Start(IReadOnlyList<FakeModelHost?> hosts, PromptGrainOptions? prompts = null,
         TrainerGrainOptions? trainer = null, RunGrainOptions? runs = null,
-        SiloWatch? watch = null, TimeProvider? time = null)
+        SiloWatch? watch = null, TimeProvider? time = null, LongCallOptions? patience = null)
     {
         var (calls, streamed) = (new GrainCalls(), new Recorder<TripletBatch>());
         var builder = new InProcessTestClusterBuilder((short)hosts.Count);
@@ -49,6 +49,7 @@ internal sealed class GrainCluster : IAsyncDisposable
             silo.Services.AddSingleton(prompts ?? new PromptGrainOptions { ResendAfter = TimeSpan.FromMinutes(5) });
             silo.Services.AddSingleton(trainer ?? new TrainerGrainOptions { CallLength = TimeSpan.Zero });
             silo.Services.AddSingleton(runs ?? new RunGrainOptions());
+            silo.Services.AddSingleton(patience ?? new LongCallOptions());
             if (watch is not null)
                 silo.Services.AddSingleton(watch);
             if (time is not null)

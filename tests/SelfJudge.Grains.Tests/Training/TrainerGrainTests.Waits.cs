@@ -26,7 +26,7 @@ public sealed partial class TrainerGrainTests
             await Task.Delay(10);
         }
         Assert.Equal("step 1: only 1 of 2 prompts handed over their triplets within 600 s",
-            (await Assert.ThrowsAsync<TimeoutException>(() => waiting)).Message);
+            (await Assert.ThrowsAsync<TripletsOverdueException>(() => waiting)).Message);
         // The step may be asked for again.
         await cluster.Publish(TestRuns.Batch("run", 1, 0, matches: [0]));
         Assert.Equal(1, (await Trainer(cluster).TrainOnTriplets(1, 2, default)).Step);

@@ -48,7 +48,7 @@ public sealed class DecoderModelTests : IDisposable
         using var golden = JsonDocument.Parse(File.ReadAllText(TestData.Path($"{folder}/{file}")));
         var expected = Ints(golden.RootElement.GetProperty("ids"));
         using var cache = new KvCache(weights.Config, Ops.Cpu, model.Kernels);
-        var slots = cache.Take(1, expected.Length);
+        var slots = cache.Take(1);
         var ids = new List<int> { expected[0] };
         while (ids.Count < expected.Length)
         {
@@ -120,7 +120,7 @@ public sealed class DecoderModelTests : IDisposable
         int[][] sequences = [TestModels.Tokens(13, 1), TestModels.Tokens(6, 2), TestModels.Tokens(9, 3)];
         var whole = Ops.ToArray(model.Hidden(PackedBatch.Of([.. sequences.Select(s => (ReadOnlyMemory<int>)s)])));
         using var cache = new KvCache(weights.Config, Ops.Cpu, model.Kernels);
-        var slots = cache.Take(3, 13);
+        var slots = cache.Take(3);
         int[] prefill = [7, 1, 4], starts = [0, 13, 19];
         var hidden = Ops.ToArray(model.Hidden(PackedBatch.Of([.. sequences.Select((s, i) => (ReadOnlyMemory<int>)s[..prefill[i]])]), cache,
             slots));
@@ -151,7 +151,7 @@ public sealed class DecoderModelTests : IDisposable
         float[] expected = [.. rows.SelectMany(r => all[(r * 20)..(r * 20 + 20)])];
         TestModels.AssertClose(expected, Ops.ToArray(model.HiddenOf(batch, rows)), tolerance);
         using var cache = new KvCache(weights.Config, Ops.Cpu, model.Kernels);
-        var slots = cache.Take(4, 20);
+        var slots = cache.Take(4);
         TestModels.AssertClose(expected, Ops.ToArray(model.Hidden(batch, cache, slots, rows)), kernels == "cpu" ? 1e-5f : tolerance);
         Assert.Equal([11, 1, 6, 20], slots.Select(cache.Length));
     }

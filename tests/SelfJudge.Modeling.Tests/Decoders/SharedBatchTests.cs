@@ -54,10 +54,11 @@ public sealed class SharedBatchTests : IDisposable
             StringComparison.Ordinal);
 
     [Fact]
-    public void No_gradient_is_taken_of_shared_beginnings()
+    public void No_gradient_is_taken_of_beginnings_that_a_cache_holds()
     {
         using var weights = DecoderWeights.Random(TestModels.Config(), 5);
-        var batch = Of([[1, 2], [1, 3]]).Batch;
+        using var cache = new PrefixCache(weights.Config, 1 << 20);
+        var batch = PackedBatch.Sharing([new[] { 2 }], [0], new PackedPrefixes(cache, [0, 1], [0], [], []));
         Assert.Contains("no gradient", Assert.Throws<ArgumentException>(() =>
             TestModels.Model(weights).Hidden(batch, new Tape(batch))).Message, StringComparison.Ordinal);
     }

@@ -17,6 +17,16 @@ public sealed class HostSchedulerTests
         new ModelHostOptions { Name = "h", QueueCapacity = 4, BatchWindow = Window, CohortTimeout = Patience }, _clock);
 
     [Fact]
+    public void A_cohort_waits_for_as_long_as_the_host_works()
+    {
+        JudgeWork first = Judge("a", At(0)), second = Judge("a", At(1)), third = Judge("a", At(2));
+        Assert.Equal(["slice"], Turn([first], "a"));
+        _clock.Advance(100 * Patience);
+        Assert.Empty(Turn([second]));
+        Assert.Equal([Reads(first, second, third)], Turn([third]));
+    }
+
+    [Fact]
     public void Readings_run_before_the_slice_and_exclusive_work_after_it()
     {
         HostWork sample = Sample("a"), exclusive = Exclusive("b"), judge = Judge("a");

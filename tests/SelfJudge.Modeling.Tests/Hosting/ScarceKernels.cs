@@ -73,19 +73,19 @@ internal sealed class ScarceKernels : IKernels
         return Kernels.Attend(qkv, heads, offsets, shared, held, rows);
     }
 
-    public Tensor AttendBackward(Tensor dOut, Tensor qkv, Tensor @out, Tensor logSumExp, HeadLayout heads, int[] offsets)
+    public Tensor AttendBackward(Tensor dOut, Tensor qkv, Tensor @out, Tensor logSumExp, HeadLayout heads, int[] offsets, int[]? shared)
     {
         Try(nameof(AttendBackward));
-        return Kernels.AttendBackward(dOut, qkv, @out, logSumExp, heads, offsets);
+        return Kernels.AttendBackward(dOut, qkv, @out, logSumExp, heads, offsets, shared);
     }
 
-    public Tensor AttendCached(Tensor qkv, HeadLayout heads, int[] offsets, int[] slots, int[] lengths, CachedLayer cache)
+    public Tensor AttendCached(Tensor qkv, HeadLayout heads, int[] offsets, int[][] blocks, int[] lengths, CachedLayer cache)
     {
         Try(nameof(AttendCached));
-        return Kernels.AttendCached(qkv, heads, offsets, slots, lengths, cache);
+        return Kernels.AttendCached(qkv, heads, offsets, blocks, lengths, cache);
     }
 
-    public void CopySlot(CachedLayer cache, int source, int[] targets, int length) => Kernels.CopySlot(cache, source, targets, length);
+    public void CopyBlock(CachedLayer cache, int source, int[] targets) => Kernels.CopyBlock(cache, source, targets);
 
     public void CopyKeysValues(Tensor qkv, HeadLayout heads, int[] rows, Tensor target, int[] places) =>
         Kernels.CopyKeysValues(qkv, heads, rows, target, places);

@@ -169,11 +169,12 @@ public sealed partial class KernelTests : IDisposable
         var expected = DirectAttention(Ops.ToArray(qkv), layout, [0, 58]);
         foreach (var kernels in new IKernels[] { Cpu, Torch })
         {
-            var cache = new CachedLayer(Ops.Zeros(Ops.Cpu, 2, 2, 6, 64), Ops.Zeros(Ops.Cpu, 2, 2, 64, 6), 64);
+            var cache = new CachedLayer(Ops.Zeros(Ops.Cpu, 2, 2, 6, 32), Ops.Zeros(Ops.Cpu, 2, 2, 32, 6));
             var (attended, held) = (new List<float>(), 0);
             foreach (var n in new[] { 21, 1, 1, 18, 1, 5, 11 })
             {
-                attended.AddRange(Ops.ToArray(kernels.AttendCached(qkv.narrow(0, held, n).clone(), layout, [0, n], [1], [held], cache)));
+                attended.AddRange(Ops.ToArray(kernels.AttendCached(qkv.narrow(0, held, n).clone(), layout, [0, n], [[1, 0]], [held],
+                    cache)));
                 held += n;
             }
             TestModels.AssertClose(expected, attended.ToArray(), 2e-5f);
@@ -188,7 +189,7 @@ public sealed partial class KernelTests : IDisposable
         var table = new RotaryTable([1, 0.5, 0.25], 8);
         Tensor embedding = Random(1, 10, 20), rows = Random(2, 2, 20), qkv = Random(3, 3, layout.RowWidth), logits = Random(4, 2, 10),
             flat = Random(5, 20);
-        CachedLayer NewCache() => new(Ops.Zeros(Ops.Cpu, 2, 2, 6, 4), Ops.Zeros(Ops.Cpu, 2, 2, 4, 6), 4);
+        CachedLayer NewCache() => new(Ops.Zeros(Ops.Cpu, 2, 2, 6, 32), Ops.Zeros(Ops.Cpu, 2, 2, 32, 6));
         foreach (var kernels in new IKernels[] { Cpu, Torch })
         {
             Refused("token 10 is not among the 10", () => kernels.Embed(embedding, [9, 10]));
@@ -222,12 +223,11 @@ public sealed partial class KernelTests : IDisposable
             Refused("row 3 is not among the 3", () => kernels.CopyKeysValues(qkv, layout, [3], keysValues, [0]));
             Refused("place -1 is not among the 4", () => kernels.CopyKeysValues(qkv, layout, [0], keysValues, [-1]));
             Refused("places: 1, where 2", () => kernels.CopyKeysValues(qkv, layout, [0, 1], keysValues, [0]));
-            Refused("slot 2 is not among the 2", () => kernels.AttendCached(qkv, layout, [0, 3], [2], [0], NewCache()));
-            Refused("slot 1 has room for 4 tokens; it holds 2, and 3 are to be added", () =>
-                kernels.AttendCached(qkv, layout, [0, 3], [1], [2], NewCache()));
-            Refused("slot 2 is not among the 2", () => kernels.CopySlot(NewCache(), 0, [1, 2], 1));
-            Refused("slot -1 is not among the 2", () => kernels.CopySlot(NewCache(), -1, [1], 1));
-            Refused("slot 0 has room for 4 tokens; 5 are to be copied", () => kernels.CopySlot(NewCache(), 0, [1], 5));
+            Refused("block 2 is not among the 2", () => kernels.AttendCached(qkv, layout, [0, 3], [[2]], [0], NewCache()));
+            Refused("sequence 0 has room for 32 tokens; it holds 30, and 3 are to be added", () =>
+                kernels.AttendCached(qkv, layout, [0, 3], [[1]], [30], NewCache()));
+            Refused("block 2 is not among the 2", () => kernels.CopyBlock(NewCache(), 0, [1, 2]));
+            Refused("block -1 is not among the 2", () => kernels.CopyBlock(NewCache(), -1, [1]));
             Refused("target token 10 is not among the 10", () => kernels.TargetLogProbs(logits, [0, 10]));
             Refused("target token -100 is not", () => kernels.TargetLogProbsBackward(logits, [-100, 0], [1, 1]));
             Refused("targets: 1, where 2", () => kernels.TargetLogProbs(logits, [0]));
@@ -269,15 +269,16 @@ public sealed partial class KernelTests : IDisposable
     {
         var layout = new HeadLayout(heads, keyValueHeads, dim);
         CachedLayer NewCache() =>
-            new(Ops.Zeros(Ops.Cpu, 5, keyValueHeads, dim, capacity), Ops.Zeros(Ops.Cpu, 5, keyValueHeads, capacity, dim), capacity);
+            new(Ops.Zeros(Ops.Cpu, 18, keyValueHeads, dim, 32), Ops.Zeros(Ops.Cpu, 18, keyValueHeads, 32, dim));
         CachedLayer a = NewCache(), b = NewCache();
-        int[] slots = [3, 0, 4], lengths = [0, 0, 0];
+        int[][] blocks = [[3, 17, 1, 8, 9, 6], [0, 2, 16, 7, 15, 10], [4, 14, 13, 12, 5, 11]];
+        int[] lengths = [0, 0, 0];
         foreach (var added in new[] { new[] { 5, 9, 1 }, [1, 1, 1], [1, 3, 2], [1, 1, 1], [capacity - 9, capacity - 15, capacity - 6],
             [1, 1, 1] })
         {
             var offsets = added.Aggregate(new List<int> { 0 }, (o, n) => [.. o, o[^1] + n]).ToArray();
             var qkv = Random((ulong)lengths.Sum() + 1, offsets[^1], layout.RowWidth);
-            Same(Torch.AttendCached(qkv, layout, offsets, slots, lengths, a), Cpu.AttendCached(qkv, layout, offsets, slots, lengths, b),
+            Same(Torch.AttendCached(qkv, layout, offsets, blocks, lengths, a), Cpu.AttendCached(qkv, layout, offsets, blocks, lengths, b),
                 2e-5f);
             lengths = [.. lengths.Zip(added, (l, n) => l + n)];
         }
@@ -285,24 +286,18 @@ public sealed partial class KernelTests : IDisposable
         Same(a.Values, b.Values);
     }
 
-    [Theory]
-    [InlineData(0)]
-    [InlineData(7)]
-    [InlineData(40)]
-    public void A_slot_is_copied_as_far_as_it_is_filled(int length)
+    [Fact]
+    public void A_block_is_copied_and_the_others_stay()
     {
         foreach (var kernels in new IKernels[] { Cpu, Torch })
         {
-            var cache = new CachedLayer(Random(1, 4, 2, 6, 40), Random(2, 4, 2, 40, 6), 40);
+            var cache = new CachedLayer(Random(1, 4, 2, 6, 32), Random(2, 4, 2, 32, 6));
             Tensor keys = cache.Keys.clone(), values = cache.Values.clone();
-            kernels.CopySlot(cache, 2, [0, 3], length);
-            for (var slot = 0; slot < 4; slot++)
+            kernels.CopyBlock(cache, 2, [0, 3]);
+            foreach (var (block, from) in new[] { 2, 1, 2, 2 }.Index())
             {
-                var from = slot is 0 or 3 ? 2 : slot;
-                Same(keys.select(0, from).narrow(2, 0, length), cache.Keys.select(0, slot).narrow(2, 0, length), 0);
-                Same(values.select(0, from).narrow(1, 0, length), cache.Values.select(0, slot).narrow(1, 0, length), 0);
-                Same(keys.select(0, slot).narrow(2, length, 40 - length), cache.Keys.select(0, slot).narrow(2, length, 40 - length), 0);
-                Same(values.select(0, slot).narrow(1, length, 40 - length), cache.Values.select(0, slot).narrow(1, length, 40 - length), 0);
+                Same(keys.select(0, from), cache.Keys.select(0, block), 0);
+                Same(values.select(0, from), cache.Values.select(0, block), 0);
             }
         }
     }

@@ -86,26 +86,20 @@ public sealed class ModelMemoryTests
     [InlineData(100, 29, 160)]
     [InlineData(4000, 768, 4096)]
     public void A_slot_has_room_in_steps_and_within_the_positions(int prompt, int newTokens, int capacity) =>
-        Assert.Equal(capacity, ModelMemory.Capacity(Llama7B, prompt, newTokens));
+        Assert.Equal((long)capacity << 20, ModelMemory.Samples(Llama7B, prompt, 1, newTokens));
 
-    [Theory]
-    [InlineData(8, 2)]
-    [InlineData(128, 2)]
-    [InlineData(30, 16)]
-    [InlineData(0, 2)]
-    public void Slots_are_those_that_a_cache_grows_to(int sequences, int atATime)
+    [Fact]
+    public void Samples_share_the_full_blocks_of_their_prompt()
     {
         var config = TestModels.Config();
-        using var cache = new KvCache(config, Ops.Cpu, CpuKernels.Instance);
-        for (var taken = 0; taken < sequences; taken += atATime)
-            cache.Take(atATime, 40);
-        var slots = ModelMemory.Slots(sequences, atATime);
-        if (sequences == 0)
-            Assert.Equal(0, slots);
-        else
-            Assert.Equal((slots, ModelMemory.KeyValueCache(config, slots, 64)),
-                ((int)cache.Layer(0).Keys.size(0), 4 * config.NumHiddenLayers
-                * (cache.Layer(0).Keys.NumberOfElements + cache.Layer(0).Values.NumberOfElements)));
+        using var cache = new KvCache(config, Ops.Cpu, CpuKernels.Instance) { ExpectedBlocks = 0 };
+        var slots = cache.Take(5);
+        cache.Extend(slots[0], 70);
+        cache.Fork(slots[0], slots[1..]);
+        foreach (var slot in slots)
+            cache.Extend(slot, 40);
+        Assert.Equal((2 + 5 * 2, ModelMemory.Samples(config, 70, 5, 40)), (cache.Blocks,
+            4 * config.NumHiddenLayers * (cache.Layer(0).Keys.NumberOfElements + cache.Layer(0).Values.NumberOfElements)));
     }
 
     /// <summary>What a forward pass leaves on its tape is what is counted, tensor by tensor.</summary>

@@ -59,13 +59,13 @@ public sealed class StageMemoryTests
 
     // 4 prompts of 2 samples, one worker: 2, 4, 6, 9 slots, of 1280 + 768 tokens.
     [Theory]
-    [InlineData(512, 9, 8)]
-    [InlineData(4, 4, 4)]
-    [InlineData(1, 2, 2)]
-    public void The_cache_is_of_the_sequences_that_are_generated_at_once(int most, int slots, int sequences)
+    [InlineData(512, 1280 + 2 * 768 + 6 * 800, 8)]
+    [InlineData(4, 1280 + 2 * 768 + 2 * 800, 4)]
+    [InlineData(1, 1280 + 2 * 768, 2)]
+    public void The_cache_is_of_the_sequences_that_are_generated_at_once(int most, int tokens, int sequences)
     {
         var load = Load with { Prompts = [1280, 3, 3, 3], Samples = 2, MaxNewTokens = 768, MaxActiveSequences = most };
-        Assert.Equal(((long)slots * 2048 << 20, sequences),
+        Assert.Equal(((long)tokens << 20, sequences),
             (StageMemory.Peak(load).Single(m => m.Role == StageMemory.Cache).Bytes, StageMemory.ActiveSequences(load)));
     }
 

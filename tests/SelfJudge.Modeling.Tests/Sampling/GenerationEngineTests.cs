@@ -103,7 +103,7 @@ public sealed class GenerationEngineTests : IDisposable
             engine.Step();
         var sample = Done(job)[0];
         Assert.Equal((2993, FinishReason.Length), (sample.Ids.Length, sample.Finish));
-        // The cache grew three times on the way: the numbers are those of one pass over all.
+        // The cache grew on the way: the numbers are those of one pass over all.
         using var scope = Ops.Scope();
         var model = TestModels.Model(longer);
         var batch = new ResponseBatch([(job.Request.Prompt, sample.Ids)]);

@@ -139,9 +139,10 @@ public sealed class PreferenceFilesTests : IDisposable
     public void A_great_many_completions_of_one_rating_take_time_in_proportion()
     {
         var completions = string.Join(", ", Enumerable.Range(0, 50_000)
-            .Select(i => $$$"""{"response": "a{{{i}}}", "annotations": {"helpfulness": {"Rating": "3"} } }"""));
+            .Select(i => $$$"""{"response": "a{{{i}}}", "annotations": {"helpfulness": {"Rating": "{{{(i == 0 ? 2 : 3)}}}"} } }"""));
         Write($$"""{"instruction": "do", "completions": [{{completions}}]}""");
-        Assert.InRange(ThreadTime.Of(() => Assert.Single(PreferenceFiles.ReadPairs(_file, 1))).TotalSeconds, 0, 20);
+        Assert.InRange(ThreadTime.Of(() => Assert.Equal(["a0", "a0"], PreferenceFiles.ReadPairs(_file, 1).Select(p => p.Rejected)))
+            .TotalSeconds, 0, 20);
     }
 
     [Fact]

@@ -9,6 +9,22 @@ public sealed class BracketTests
     private static readonly Gen<int> Entrants = Gen.Int[1, 70];
 
     [Fact]
+    public void Nobody_has_two_byes()
+    {
+        for (var entrants = 2; entrants <= 65; entrants++)
+            foreach (var winner in new[] { 1, 2 })
+            {
+                var byes = new List<int>();
+                for (var bracket = Bracket.Of(entrants, 1); !bracket.IsDecided;)
+                {
+                    byes.AddRange(bracket.Standing.Except(bracket.NextRound.SelectMany(p => new[] { p.First, p.Second })));
+                    bracket = bracket.Play([.. bracket.NextRound.Select(_ => Verdict.Identical with { Winner = winner })]);
+                }
+                Assert.Distinct(byes);
+            }
+    }
+
+    [Fact]
     public void Has_one_match_fewer_than_entrants_in_the_fewest_rounds() =>
         Gen.Select(Entrants, Gen.ULong).Sample((n, seed) =>
         {
@@ -55,7 +71,7 @@ public sealed class BracketTests
         Assert.DoesNotContain(bracket.NextRound, p => p.First == last || p.Second == last);
         bracket = bracket.Play([FirstWins, FirstWins]);
         Assert.Equal(3, bracket.Standing.Count);
-        Assert.Equal(last, bracket.Standing[^1]);
+        Assert.Equal(last, bracket.NextRound[0].First);
     }
 
     [Fact]

@@ -60,4 +60,25 @@ public sealed class RejectionSelectionTests
     [Fact]
     public void Every_sample_is_the_baseline_of_some_seed() =>
         Assert.Equal([0, 1, 2, 3], Enumerable.Range(0, 60).Select(seed => RejectionSelection.Baseline(4, (ulong)seed)).Distinct().Order());
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(0.3)]
+    [InlineData(0.001)]
+    public void Acceptance_goes_by_log_odds_whatever_mass_the_judge_tokens_have(double mass)
+    {
+        // Odds of 4: at β = 1 the baseline is accepted if it comes first (1/2) and passes (1/4).
+        var verdict = Verdict.Of([new TemplateJudgment(null, new(0.8 * mass, 0.2 * mass), new(0.2 * mass, 0.8 * mass))]);
+        Assert.InRange(Enumerable.Range(0, 4000).Count(s => RejectionSelection.Of(["a", "b"], 0, [verdict], 1, (ulong)s).Accepted == 0),
+            420, 580);
+    }
+
+    [Fact]
+    public void A_sample_without_a_verdict_is_in_no_preference()
+    {
+        Assert.False(RejectionSelection.Of(["a", "b", "c"], 0, [Verdict.Unreadable, Verdict.Unreadable], 0.1, 1).IsPreference);
+        Assert.All(Enumerable.Range(0, 30)
+            .Select(seed => RejectionSelection.Of(["a", "b", "c"], 0, [Verdict.Unreadable, Against(1)], 0.1, (ulong)seed)),
+            s => Assert.Equal((2, 0, true), (s.Accepted, s.Rejected, s.IsPreference)));
+    }
 }

@@ -7,17 +7,21 @@ namespace SelfJudge.Modeling.Kernels.Cpu;
 internal static unsafe partial class Attention
 {
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
-    public static void Backward(float* dOut, float* qkv, float* @out, float* logSumExp, float* dQkv, HeadLayout heads, int[] offsets)
+    public static void Backward(float* dOut, float* qkv, float* @out, float* logSumExp, float* dQkv, HeadLayout heads, int[] offsets,
+        int[]? shared)
     {
-        if (NarrowHeads.Fit(heads))
+        if (NarrowHeads.Fit(heads) && shared is null)
         {
             NarrowBackward(dOut, qkv, @out, logSumExp, dQkv, heads, offsets);
             return;
         }
         int width = heads.RowWidth, dim = heads.HeadDim, padded = Simd.RoundUp(dim, Simd.Width);
+        int[] path = []; // the packed row of each token of the sequence
         for (var s = 0; s + 1 < offsets.Length; s++)
         {
-            int begin = offsets[s], n = offsets[s + 1] - begin;
+            // Its own tokens lie as if it began so many rows earlier as it shares.
+            int known = shared?[s] ?? 0, begin = offsets[s] - known, n = offsets[s + 1] - begin;
+            path = [.. path.AsSpan(0, known), .. Enumerable.Range(offsets[s], n - known)];
             var columns = Simd.RoundUp(n, Blocks.Columns);
             var scratch = Scratch.Open(2L * dim * columns + 3L * n * padded + Blocks.Rows * (2L * columns + 3L * padded));
             float* keysT = scratch.Take((long)dim * columns), valuesT = scratch.Take((long)dim * columns);
@@ -27,14 +31,20 @@ internal static unsafe partial class Attention
                 dQueries = scratch.Take(Blocks.Rows * padded);
             for (var group = 0; group < heads.KeyValueHeads; group++)
             {
-                var keyRows = (long)begin * width + heads.QueryWidth + group * dim;
-                LoadKeysTransposed(qkv + keyRows, width, n, dim, keysT, columns);
-                LoadKeysTransposed(qkv + keyRows + heads.KeyValueWidth, width, n, dim, valuesT, columns);
-                Blocks.CopyPadded(qkv + keyRows, width, n, dim, keys, padded);
+                var keyColumn = heads.QueryWidth + group * dim;
+                for (var i = 0; i < n; i++)
+                {
+                    // The values pass through the memory of their gradient.
+                    var key = qkv + (long)path[i] * width + keyColumn;
+                    Blocks.CopyPadded(key, 0, 1, dim, keys + i * padded, padded);
+                    Simd.Copy(dValues + i * padded, key + heads.KeyValueWidth, dim);
+                }
+                LoadKeysTransposed(keys, padded, n, dim, keysT, columns);
+                LoadKeysTransposed(dValues, padded, n, dim, valuesT, columns);
                 new Span<float>(dKeys, n * padded).Clear();
                 new Span<float>(dValues, n * padded).Clear();
                 for (var head = group * heads.HeadsPerGroup; head < (group + 1) * heads.HeadsPerGroup; head++)
-                    for (var row = 0; row < n; row += Blocks.Rows)
+                    for (var row = known; row < n; row += Blocks.Rows)
                     {
                         int rows = Math.Min(Blocks.Rows, n - row), from = Simd.RoundDown(heads.FirstSeen(row), Blocks.Columns),
                             visible = row + rows - from;
@@ -69,9 +79,15 @@ internal static unsafe partial class Attention
                         for (var r = 0; r < rows; r++)
                             Simd.Copy(dQkv + (long)(begin + row + r) * width + head * dim, dQueries + r * padded, dim);
                     }
-                for (var i = 0; i < n; i++)
+                for (var i = 0; i < known; i++)
                 {
-                    var target = dQkv + keyRows + (long)i * width;
+                    var target = dQkv + (long)path[i] * width + keyColumn;
+                    Simd.AddScaled(target, 1f, dKeys + i * padded, dim);
+                    Simd.AddScaled(target + heads.KeyValueWidth, 1f, dValues + i * padded, dim);
+                }
+                for (var i = known; i < n; i++)
+                {
+                    var target = dQkv + (long)path[i] * width + keyColumn;
                     Simd.Copy(target, dKeys + i * padded, dim);
                     Simd.Copy(target + heads.KeyValueWidth, dValues + i * padded, dim);
                 }

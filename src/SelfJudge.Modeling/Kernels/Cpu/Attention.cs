@@ -65,7 +65,7 @@ internal static unsafe partial class Attention
     /// Of a group of heads: a sequence's keys, transposed [dim, columns], and its values [tokens, padded], or transposed too for
     /// <see cref="NarrowHeads"/>; memory for the scores and sums of as many rows as are computed at once.
     /// </summary>
-    private readonly struct Seen(float* keysT, int columns, float* values, int padded, float* scores, float* result, bool isNarrow)
+    internal readonly struct Seen(float* keysT, int columns, float* values, int padded, float* scores, float* result, bool isNarrow)
     {
         public readonly float* KeysT = keysT, Values = values, Scores = scores, Result = result;
         public readonly int Columns = columns, Padded = padded, Rows = isNarrow ? NarrowHeads.MaxRows : Blocks.Rows;
@@ -116,7 +116,7 @@ internal static unsafe partial class Attention
     // One head of rows that follow each other, up to as many as are computed at once, the first at a position of its sequence. A
     // log-sum-exp is written where there is a place for it.
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
-    private static void AttendRows(float* q, int rows, int position, HeadLayout heads, in Seen seen, float* @out, float* logSumExp)
+    internal static void AttendRows(float* q, int rows, int position, HeadLayout heads, in Seen seen, float* @out, float* logSumExp)
     {
         if (seen.IsNarrow)
         {
@@ -148,91 +148,6 @@ internal static unsafe partial class Attention
             Simd.CopyScaled(@out + (long)r * heads.QueryWidth, inverse[r], result + r * padded, dim);
     }
 
-    /// <summary>One sequence continued from its cache: its new rows' keys and values are appended, then each new row attends to all up to
-    /// itself.</summary>
-    /// <param name="ahead">How many elements further lie the keys and values that are needed next; 0 where they need not be asked
-    /// for.</param>
-    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
-    public static void Cached(float* qkv, float* @out, HeadLayout heads, int begin, int n, int held, float* keys, float* values,
-        int capacity, long ahead)
-    {
-        if (n == 1)
-        {
-            OneToken(qkv + (long)begin * heads.RowWidth, @out + (long)begin * heads.QueryWidth, heads, held, keys, values, capacity,
-                ahead);
-            return;
-        }
-        int width = heads.RowWidth, dim = heads.HeadDim, total = held + n;
-        var seen = Seen.Open(heads, total);
-        for (var group = 0; group < heads.KeyValueHeads; group++)
-        {
-            var newKeys = qkv + (long)begin * width + heads.QueryWidth + group * dim;
-            var slotKeys = keys + (long)group * dim * capacity;
-            var slotValues = values + (long)group * dim * capacity;
-            Blocks.Transpose(newKeys, width, n, dim, slotKeys + held, capacity);
-            Blocks.CopyPadded(newKeys + heads.KeyValueWidth, width, n, dim, slotValues + (long)held * dim, dim);
-            Blocks.CopyPadded(slotKeys, capacity, dim, total, seen.KeysT, seen.Columns);
-            if (seen.IsNarrow)
-                Blocks.Transpose(slotValues, dim, total, dim, seen.Values, seen.Columns);
-            else
-                Blocks.CopyPadded(slotValues, dim, total, dim, seen.Values, seen.Padded);
-            seen.End(total, dim);
-            for (var head = group * heads.HeadsPerGroup; head < (group + 1) * heads.HeadsPerGroup; head++)
-                for (var row = begin; row < begin + n; row += seen.Rows)
-                    AttendRows(qkv + (long)row * width + head * dim, Math.Min(seen.Rows, begin + n - row), held + row - begin,
-                        heads, seen, @out + (long)row * heads.QueryWidth + head * dim, null);
-        }
-    }
-
-    // One more token, straight from its cache: the heads of a group four at a time where they share keys and the widths
-    // allow vectors throughout, else one by one. Each step is done for all heads before the next, as within a head each
-    // waits for the one before.
-    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
-    private static void OneToken(float* row, float* @out, HeadLayout heads, int held, float* keys, float* values, int capacity, long ahead)
-    {
-        int dim = heads.HeadDim, perGroup = heads.HeadsPerGroup, first = heads.FirstSeen(held), total = held + 1 - first;
-        int columns = Simd.RoundUp(total, Blocks.Columns), readable = capacity - first;
-        var inBlocks = perGroup > 1 && dim % Simd.Width == 0 && columns <= readable;
-        var atATime = inBlocks ? Blocks.Rows : 1;
-        var places = Simd.RoundUp(perGroup, atATime); // of a group's heads among the scores
-        var scratch = Scratch.Open((long)heads.KeyValueHeads * places * (columns + 1) + Blocks.Rows * dim);
-        float* scores = scratch.Take((long)heads.KeyValueHeads * places * columns), inverse = scratch.Take(heads.KeyValueHeads * places),
-            result = scratch.Take(Blocks.Rows * dim);
-        for (var group = 0; group < heads.KeyValueHeads; group++)
-        {
-            float* key = row + heads.QueryWidth + group * dim, slotKeys = keys + (long)group * dim * capacity,
-                slotValues = values + (long)group * dim * capacity;
-            for (var d = 0; d < dim; d++)
-                slotKeys[(long)d * capacity + held] = key[d];
-            Blocks.CopyPadded(key + heads.KeyValueWidth, 0, 1, dim, slotValues + (long)held * dim, dim);
-            for (var head = 0; head < perGroup; head += atATime)
-            {
-                float* q = row + (group * perGroup + head) * dim, target = scores + (long)(group * places + head) * columns;
-                if (inBlocks)
-                    Scores(q, dim, Math.Min(Blocks.Rows, perGroup - head), dim, slotKeys + first, capacity, total, target, columns);
-                else
-                    Blocks.MultiplyRow(q, dim, slotKeys + first, capacity, Math.Min(columns, readable), target, ahead);
-            }
-        }
-        for (var group = 0; group < heads.KeyValueHeads; group++)
-            for (var place = group * places; place < group * places + perGroup; place++)
-                inverse[place] = 1f / Softmax(scores + (long)place * columns, 0, total, total, heads.Scale).Sum;
-        for (var group = 0; group < heads.KeyValueHeads; group++)
-        {
-            var seen = values + ((long)group * capacity + first) * dim;
-            for (var head = 0; head < perGroup; head += atATime)
-            {
-                var p = scores + (long)(group * places + head) * columns;
-                if (inBlocks)
-                    Blocks.Multiply(p, p + columns, p + 2 * columns, p + 3 * columns, total, seen, dim, dim, result, dim);
-                else
-                    Blocks.MultiplyRow(p, total, seen, dim, dim, result, ahead);
-                for (var r = 0; r < Math.Min(atATime, perGroup - head); r++)
-                    Simd.CopyScaled(@out + (group * perGroup + head + r) * dim, inverse[group * places + head + r], result + r * dim, dim);
-            }
-        }
-    }
-
     /// <summary>Unscaled scores of up to four rows against the first <paramref name="visible"/> keys; rows past <paramref name="rows"/>
     /// repeat the first.</summary>
     private static void Scores(float* q, int stride, int rows, int dim, float* keysT, int keyStride, int visible, float* scores,
@@ -246,7 +161,7 @@ internal static unsafe partial class Attention
     /// the output, which is narrower. Returns the largest scaled score and the sum.
     /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
-    private static (float Max, float Sum) Softmax(float* scores, int first, int own, int visible, float scale)
+    internal static (float Max, float Sum) Softmax(float* scores, int first, int own, int visible, float scale)
     {
         Hide(scores, first, own);
         var n = Simd.RoundUp(own, Simd.Lanes);

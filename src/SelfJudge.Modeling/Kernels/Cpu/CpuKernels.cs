@@ -10,9 +10,6 @@ namespace SelfJudge.Modeling.Kernels.Cpu;
 /// </summary>
 public sealed unsafe partial class CpuKernels : IKernels
 {
-    // Floats of keys and values that stay in the second-level cache until the next sequence is computed.
-    private const int MaxAskedFor = 1 << 16;
-
     private readonly bool _rounds;
 
     private CpuKernels(bool rounds) => _rounds = rounds;
@@ -129,47 +126,43 @@ public sealed unsafe partial class CpuKernels : IKernels
         return (@out, logSumExp);
     }
 
-    public Tensor AttendBackward(Tensor dOut, Tensor qkv, Tensor @out, Tensor logSumExp, HeadLayout heads, int[] offsets)
+    public Tensor AttendBackward(Tensor dOut, Tensor qkv, Tensor @out, Tensor logSumExp, HeadLayout heads, int[] offsets,
+        int[]? shared = null)
     {
-        IndexCheck.Attention(qkv, heads, offsets);
+        IndexCheck.Attention(qkv, heads, offsets, shared);
         IndexCheck.Same(dOut.NumberOfElements, qkv.size(0) * heads.QueryWidth, "elements of the outputs' gradient");
         IndexCheck.Same(@out.NumberOfElements, qkv.size(0) * heads.QueryWidth, "elements of the outputs");
         IndexCheck.Same(logSumExp.NumberOfElements, qkv.size(0) * heads.Heads, "log-sum-exps");
         var dQkv = Ops.Empty(Ops.Cpu, ScalarType.Float32, qkv.size(0), qkv.size(1));
         Attention.Backward(Ops.Address(dOut), Ops.Address(qkv), Ops.Address(@out), Ops.Address(logSumExp), Ops.Address(dQkv), heads,
-            offsets);
+            offsets, shared);
         return dQkv;
     }
 
-    public Tensor AttendCached(Tensor qkv, HeadLayout heads, int[] offsets, int[] slots, int[] lengths, CachedLayer cache)
+    public Tensor AttendCached(Tensor qkv, HeadLayout heads, int[] offsets, int[][] blocks, int[] lengths, CachedLayer cache)
     {
-        IndexCheck.CachedAttention(qkv, heads, offsets, slots, lengths, cache);
+        IndexCheck.CachedAttention(qkv, heads, offsets, blocks, lengths, cache);
         var @out = Ops.Empty(Ops.Cpu, ScalarType.Float32, qkv.size(0), heads.QueryWidth);
-        var slotSize = (long)heads.KeyValueWidth * cache.Capacity;
         float* q = Ops.Address(qkv), o = Ops.Address(@out), keys = Ops.Address(cache.Keys), values = Ops.Address(cache.Values);
-        for (var i = 0; i < slots.Length; i++)
+        for (var i = 0; i < blocks.Length; i++)
         {
-            // While a sequence is computed the next one's keys and values are asked for: they lie just as this one's do.
-            var seen = lengths[i] + 1 - heads.FirstSeen(lengths[i]);
-            var isNextAskedFor = i + 1 < slots.Length && 2L * seen * heads.KeyValueWidth <= MaxAskedFor;
-            var ahead = isNextAskedFor ? (slots[i + 1] - slots[i]) * slotSize : 0;
-            Attention.Cached(q, o, heads, offsets[i], offsets[i + 1] - offsets[i], lengths[i], keys + slots[i] * slotSize,
-                values + slots[i] * slotSize, cache.Capacity, ahead);
+            var following = i + 1 < blocks.Length && blocks[i + 1] is [var next, ..] ? next : 0;
+            new PagedAttention(heads, keys, values, blocks[i], following).Attend(q + (long)offsets[i] * heads.RowWidth,
+                offsets[i + 1] - offsets[i], lengths[i], o + (long)offsets[i] * heads.QueryWidth);
         }
         return @out;
     }
 
     // Memory is copied as it lies: for a model of a few layers, tensor operations would take longer than what they copy.
-    public void CopySlot(CachedLayer cache, int source, int[] targets, int length)
+    public void CopyBlock(CachedLayer cache, int source, int[] targets)
     {
-        IndexCheck.CopiedSlot(cache, source, targets, length);
-        int heads = (int)cache.Keys.size(1), dim = (int)cache.Keys.size(2);
-        var slotSize = (long)heads * dim * cache.Capacity;
+        IndexCheck.CopiedBlock(cache, source, targets);
+        var size = cache.Keys.NumberOfElements / cache.Keys.size(0);
         float* keys = Ops.Address(cache.Keys), values = Ops.Address(cache.Values);
         foreach (var target in targets)
         {
-            CopyRows(keys + source * slotSize, keys + target * slotSize, (long)heads * dim, cache.Capacity, length);
-            CopyRows(values + source * slotSize, values + target * slotSize, heads, (long)cache.Capacity * dim, (long)length * dim);
+            Row(keys, source, size).CopyTo(Row(keys, target, size));
+            Row(values, source, size).CopyTo(Row(values, target, size));
         }
     }
 
@@ -263,13 +256,6 @@ public sealed unsafe partial class CpuKernels : IKernels
     {
         for (long done = 0; done < n; done += int.MaxValue / 2)
             Simd.Scale(a + done, factor, (int)Math.Min(n - done, int.MaxValue / 2));
-    }
-
-    // The first elements of every row, from one place to another.
-    private static void CopyRows(float* source, float* target, long rows, long stride, long elements)
-    {
-        for (var r = 0L; r < rows; r++, source += stride, target += stride)
-            Buffer.MemoryCopy(source, target, elements * sizeof(float), elements * sizeof(float));
     }
 
     private static void RotateHead(float* head, float* cos, float* sin, int half, float sign)

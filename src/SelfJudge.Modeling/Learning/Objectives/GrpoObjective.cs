@@ -4,10 +4,11 @@ namespace SelfJudge.Modeling.Learning.Objectives;
 
 /// <summary>
 /// GRPO on the responses of one step: each has its advantage over the others to its prompt, which all of its tokens share, and no
-/// value is predicted. One update, or one for each part of the responses, in their order.
+/// value is predicted. One update, or one for each part of the responses.
 /// </summary>
 /// <param name="Groups">The responses to each prompt.</param>
-public sealed record GrpoObjective(IReadOnlyList<IReadOnlyList<RewardedResponse>> Groups, GrpoOptions Options) : Objective
+public sealed record GrpoObjective(IReadOnlyList<IReadOnlyList<RewardedResponse>> Groups, GrpoOptions Options)
+    : PolicyGradientObjective
 {
     private readonly RewardedResponse[] _responses = [.. Groups.SelectMany(g => g)];
 
@@ -25,8 +26,9 @@ public sealed record GrpoObjective(IReadOnlyList<IReadOnlyList<RewardedResponse>
             passes.Read(Lengths, (batch, pass) => ReadOld(batch, pass, old));
         var sums = new Sums[_responses.Length];
         double norm = 0;
+        var order = Order(_responses.Length, 0);
         var parts = Enumerable.Range(0, _responses.Length).GroupBy(i => (long)i * Options.StepsPerGeneration / _responses.Length)
-            .Select(part => part.ToArray()).ToList();
+            .Select(part => part.Select(i => order[i]).Order().ToArray()).ToList();
         for (var iteration = 0; iteration < Options.NumIterations; iteration++)
             foreach (var responses in parts)
                 norm = Math.Max(norm, Update(passes, responses, advantages, old, sums));
@@ -48,6 +50,7 @@ public sealed record GrpoObjective(IReadOnlyList<IReadOnlyList<RewardedResponse>
     private void ReadOld(int[] batch, BatchPass pass, float[]?[] old)
     {
         var responses = BatchOf(batch);
+        pass.Temperature = Temperature;
         pass.Forward(responses.Batch);
         var logProbs = pass.LogProbs(responses.Rows, responses.Targets);
         var at = 0;
@@ -66,6 +69,7 @@ public sealed record GrpoObjective(IReadOnlyList<IReadOnlyList<RewardedResponse>
     private void Pass(int[] batch, BatchPass pass, Func<int, double> weightOf, double[] advantages, float[]?[] old, Sums[] sums)
     {
         var responses = BatchOf(batch);
+        pass.Temperature = Temperature;
         var reference = NeedsReference ? pass.Reference(responses) : null;
         pass.Forward(responses.Batch);
         var logProbs = pass.LogProbs(responses.Rows, responses.Targets);

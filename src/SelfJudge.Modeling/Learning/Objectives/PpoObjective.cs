@@ -10,10 +10,11 @@ public sealed record RewardedResponse(int[] Prompt, int[] Response, double Rewar
 
 /// <summary>
 /// PPO on the responses of one step: log-probabilities, reference and values as they are now give rewards per token and
-/// advantages; then one update per mini-batch, in the responses' order.
+/// advantages; then one update per mini-batch.
 /// </summary>
 /// <param name="KlCoefficient">What the divergence from the reference costs, per nat.</param>
-public sealed record PpoObjective(IReadOnlyList<RewardedResponse> Responses, PpoOptions Options, double KlCoefficient) : Objective
+public sealed record PpoObjective(IReadOnlyList<RewardedResponse> Responses, PpoOptions Options, double KlCoefficient)
+    : PolicyGradientObjective
 {
     public override IReadOnlyList<int> Lengths => [.. Responses.Select(r => r.Tokens)];
 
@@ -29,7 +30,7 @@ public sealed record PpoObjective(IReadOnlyList<RewardedResponse> Responses, Ppo
         var sums = new Sums[Responses.Count];
         double norm = 0;
         for (var epoch = 0; epoch < Options.InnerEpochs; epoch++)
-            foreach (var miniBatch in Enumerable.Range(0, Responses.Count).Chunk(Options.MiniBatch))
+            foreach (var miniBatch in Order(Responses.Count, epoch).Chunk(Options.MiniBatch))
                 norm = Math.Max(norm, Update(passes, miniBatch, rollouts, sums));
         var total = Total(sums);
         double all = rollouts.Sum(r => r.LogProbs.Length) * Options.InnerEpochs, kl = rollouts.Average(r => r.Kl);
@@ -51,6 +52,7 @@ public sealed record PpoObjective(IReadOnlyList<RewardedResponse> Responses, Ppo
     private void Roll(int[] batch, BatchPass pass, Rollout[] rollouts)
     {
         var responses = BatchOf(batch);
+        pass.Temperature = Temperature;
         var reference = pass.Reference(responses);
         pass.Forward(responses.Batch);
         var logProbs = pass.LogProbs(responses.Rows, responses.Targets);
@@ -77,6 +79,7 @@ public sealed record PpoObjective(IReadOnlyList<RewardedResponse> Responses, Ppo
     private void Pass(int[] batch, BatchPass pass, int tokens, Rollout[] rollouts, Sums[] sums)
     {
         var responses = BatchOf(batch);
+        pass.Temperature = Temperature;
         pass.Forward(responses.Batch);
         var logProbs = pass.LogProbs(responses.Rows, responses.Targets);
         var values = pass.Scalars(responses.Rows);

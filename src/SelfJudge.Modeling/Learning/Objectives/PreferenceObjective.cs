@@ -43,7 +43,8 @@ public sealed record PreferenceObjective(IReadOnlyList<PreferencePair> Pairs, Pr
     private void Pass(int[] batch, BatchPass pass, double baseline, PairLogProbs[] logProbs)
     {
         var pairs = Array.ConvertAll(batch, i => Pairs[i]);
-        var responses = new ResponseBatch([.. pairs.SelectMany(p => new[] { (p.Prompt, p.Chosen), (p.Prompt, p.Rejected) })]);
+        var responses = new ResponseBatch([.. pairs.SelectMany(p => new[] { (p.Prompt, p.Chosen), (p.Prompt, p.Rejected) })],
+            pass.SharesPrefixes);
         var reference = NeedsReference ? responses.Sums(pass.Reference(responses)) : new double[responses.Sequences];
         pass.Forward(responses.Batch);
         // The loss's slope needs the sums first.

@@ -10,31 +10,35 @@ public sealed record SupervisedObjective(IReadOnlyList<SupervisedExample> Exampl
 
     public override IReadOnlyList<int> Lengths => [.. Examples.Select(e => e.Tokens.Length)];
 
+    /// <summary>Whether examples are packed two by two, counted from the last. That keeps the two orders of a judged pair in one batch,
+    /// where they can share their beginning.</summary>
+    public bool InTwos { get; init; }
+
     public override StepReport Step(IPasses passes)
     {
-        var counts = new int[Parts.Length];
-        foreach (var example in Examples)
-            foreach (var part in example.Parts.Skip(1)) // Nothing predicts a sequence's first token.
-                counts[(int)part]++;
+        var counts = PartWeights.Count(Examples);
         var tokenWeights = Weights.TokenWeights(counts);
         var sums = Examples.Select(_ => new double[Parts.Length]).ToArray(); // Σ log p by example and part
         double Sum(TokenPart part) => sums.Sum(s => s[(int)part]);
         double Loss() => -Parts.Sum(p => Sum(p) * tokenWeights[(int)p]);
-        var norm = passes.Update(Lengths, (batch, pass) => Pass(batch, pass, tokenWeights, sums), Loss);
-        var metrics = Parts.Where(p => tokenWeights[(int)p] > 0).ToDictionary(p => $"loss/{NameOf(p)}", p => -Sum(p) / counts[(int)p]);
+        int[][] items = [.. Enumerable.Range(0, Examples.Count).Reverse().Chunk(InTwos ? 2 : 1).Reverse()];
+        var norm = passes.Update([.. items.Select(item => item.Sum(i => Examples[i].Tokens.Length))],
+            (batch, pass) => Pass([.. batch.SelectMany(i => items[i])], pass, tokenWeights, sums), Loss);
+        var metrics = Parts.Where(p => tokenWeights[(int)p] > 0)
+            .ToDictionary(p => $"loss/{PartWeights.NameOf(p)}", p => -Sum(p) / counts[(int)p]);
         return new StepReport(Loss(), norm, Examples.Sum(e => e.Tokens.Length), metrics);
     }
 
     // The loss is linear in the log-probabilities: its slopes are known before they are, and logits are made once.
     private void Pass(int[] batch, BatchPass pass, double[] tokenWeights, double[][] sums)
     {
-        var packed = PackedBatch.Of([.. batch.Select(i => (ReadOnlyMemory<int>)Examples[i].Tokens)]);
+        var (packed, rowsOf) = PackedBatch.WithRows([.. batch.Select(i => (ReadOnlyMemory<int>)Examples[i].Tokens)], pass.SharesPrefixes);
         var (rows, targets, learned) = (new List<int>(), new List<int>(), new List<(int Example, TokenPart Part)>());
         foreach (var (at, i) in batch.Index())
             for (var t = 1; t < Examples[i].Tokens.Length; t++)
                 if (Examples[i].Parts[t] is var part && tokenWeights[(int)part] > 0)
                 {
-                    rows.Add(packed.Offsets[at] + t - 1);
+                    rows.Add(rowsOf[at][t - 1]);
                     targets.Add(Examples[i].Tokens[t]);
                     learned.Add((i, part));
                 }
@@ -43,12 +47,4 @@ public sealed record SupervisedObjective(IReadOnlyList<SupervisedExample> Exampl
         foreach (var (logProb, (example, part)) in logProbs.Zip(learned))
             sums[example][(int)part] += logProb;
     }
-
-    private static string NameOf(TokenPart part) => part switch
-    {
-        TokenPart.Response => "response",
-        TokenPart.JudgeToken => "judge_token",
-        TokenPart.Rationale => "rationale",
-        _ => "judge_prompt",
-    };
 }

@@ -21,8 +21,9 @@ public sealed class GrpoObjectiveTests : AgainstReferenceTests
     private static readonly RewardedResponse[] Responses = [.. Groups.SelectMany(g => g)];
 
     /// <summary>The papers' formula, with ρ against the policy as it was before the step, and no clipping within reach.</summary>
-    private double Loss(DecoderModel model, DecoderWeights before, GrpoOptions options)
+    private double Loss(DecoderModel model, DecoderWeights before, GrpoOptions options, double temperature = 1)
     {
+        float[] Tokens(DecoderModel of, RewardedResponse r) => Tempered(of, r, temperature);
         var total = Responses.Sum(r => r.Response.Length);
         return Responses.Select((r, i) =>
         {
@@ -118,6 +119,38 @@ public sealed class GrpoObjectiveTests : AgainstReferenceTests
         // Responses that are worth the same have nothing to teach.
         var alike = Step(after, once, Groups[0], [.. Groups[1].Select(r => r with { Reward = 1 })]);
         Assert.Equal((0.5, 0.25), (alike.Metrics["frac_reward_zero_std"], Math.Round(alike.Metrics["reward_std"], 6)));
+    }
+
+    [Fact]
+    public void Logits_are_divided_by_the_temperature_that_sampled()
+    {
+        GrpoOptions options = new() { Beta = 0.3 };
+        var (report, gradient) = TrainedGradient.Of(new GrpoObjective(Groups, options) { Temperature = 1.6 }, Weights, Reference, 1, 1000);
+        Assert.Equal(Loss(TestModels.Model(Weights), Weights, options, 1.6), report.Loss, 1e-4);
+        TrainedGradient.AssertIsOf(Weights, gradient, model => Loss(model, Weights, options, 1.6));
+        using var withHead = Weights.CloneWithScalarHead();
+        var ppo = TrainedGradient.Of(new PpoObjective(Responses, new(), 0.1) { Temperature = 1.6 }, withHead, Reference, 1, 1000).Report;
+        double Sum(DecoderWeights of) => Responses.Average(r => Tempered(TestModels.Model(of), r, 1.6).Sum());
+        Assert.Equal(Sum(Weights) - Sum(Reference), ppo.Metrics["objective/kl"], 1e-4);
+    }
+
+    [Fact]
+    public void A_seed_decides_which_responses_form_a_mini_batch()
+    {
+        float[] Gradient(int parts, ulong? seed) => TrainedGradient.Of(
+            new GrpoObjective(Groups, new() { StepsPerGeneration = parts }) { ShuffleSeed = seed }, Weights, Reference, 1, 1000).Gradient;
+        Assert.Equal(Gradient(1, null), Gradient(1, 7));
+        Assert.NotEqual(Gradient(3, null), Gradient(3, 7));
+    }
+
+    // log softmax(logits / temperature), in double precision.
+    private static float[] Tempered(DecoderModel model, RewardedResponse response, double temperature)
+    {
+        using var scope = Ops.Scope();
+        var batch = new ResponseBatch([(response.Prompt, response.Response)]);
+        var logits = Ops.ToArray(model.Logits(model.Hidden(batch.Batch))).Chunk(model.Config.VocabSize).ToList();
+        return [.. batch.Rows.Zip(batch.Targets, (row, target) =>
+            (float)(logits[row][target] / temperature - Math.Log(logits[row].Sum(l => Math.Exp(l / temperature)))))];
     }
 
     private float[] Moments(DecoderWeights weights, GrpoOptions options)

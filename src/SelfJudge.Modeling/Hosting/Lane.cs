@@ -1,0 +1,140 @@
+using SelfJudge.Modeling.Decoders;
+using SelfJudge.Modeling.Kernels;
+using SelfJudge.Modeling.Sampling;
+
+namespace SelfJudge.Modeling.Hosting;
+
+/// <summary>
+/// What one worker generates with one model: sequences in generation, and jobs that wait for room. A sample begins only when there is
+/// memory for its longest possible answer, so no sequence is ever put back.
+/// </summary>
+internal sealed class Lane(DecoderModel model, int maxForwardTokens, CacheBudget budget) : IDisposable
+{
+    private readonly long _blockBytes = KvCache.BytesOf(model.Config, 1, CachedLayer.BlockTokens);
+    private readonly Queue<GenerationJob> _waiting = new();
+    private readonly List<GenerationJob> _running = [];
+    private GenerationEngine? _engine;
+    private int _begun; // samples of the first waiting job
+    private long _claimed; // bytes of the budget; the cache does not shrink while it is used
+
+    /// <summary>Sequences in generation.</summary>
+    public int Active => _engine?.Active ?? 0;
+
+    /// <summary>Sequences in generation and in waiting.</summary>
+    public int Load => Active + _waiting.Sum(j => j.Request.Seeds.Count) - _begun;
+
+    public bool IsEmpty => _waiting.Count == 0 && Active == 0;
+
+    /// <summary>Bytes of its key-value cache.</summary>
+    public long CacheBytes => (_engine?.Cache.Blocks ?? 0) * _blockBytes;
+
+    public void Add(GenerationJob job) => _waiting.Enqueue(job);
+
+    /// <summary>
+    /// Takes in what there is room for, then extends everything by up to <paramref name="tokens"/> tokens. A failure fails the
+    /// lane's jobs, as it is <paramref name="told"/>, not the host. Returns the number of tokens sampled.
+    /// </summary>
+    public long Run(int tokens, int maxActive, long policyVersion, Func<Exception, Exception> told)
+    {
+        if (IsEmpty)
+            return 0;
+        try
+        {
+            _engine ??= new GenerationEngine(model, maxForwardTokens);
+            var before = _engine.SampledTokens;
+            for (var i = 0; i < tokens && !IsEmpty; i++)
+            {
+                Admit(maxActive, policyVersion);
+                // Only a sequence whose limit is beyond all memory gets there, and it runs alone.
+                if (_engine.Active == 1 && _engine.Longest > TokensIn(_claimed))
+                    _running.Last(j => !j.Result.IsCompleted).Fail(TooLong("a prompt and its unfinished answer", _engine.Longest));
+                _engine.Step();
+            }
+            _running.RemoveAll(j => j.Result.IsCompleted);
+            var sampled = _engine.SampledTokens - before;
+            if (Active == 0)
+                Release(keepsCache: !_engine.Cache.IsLarge);
+            return sampled;
+        }
+#pragma warning disable CA1031 // Whoever asked for the samples gets the failure.
+        catch (Exception e)
+#pragma warning restore CA1031
+        {
+            Fail(told(e));
+            return 0;
+        }
+    }
+
+    /// <summary>Fails all of its jobs and lets go of what they hold.</summary>
+    public void Fail(Exception reason)
+    {
+        foreach (var job in _running.Concat(_waiting))
+            job.Fail(reason);
+        _running.Clear();
+        _waiting.Clear();
+        _begun = 0;
+        Release(keepsCache: false);
+    }
+
+    public void Dispose() => Fail(new ObjectDisposedException(nameof(ModelHost), "the model host is stopping"));
+
+    private void Admit(int maxActive, long policyVersion)
+    {
+        var admitted = new List<(GenerationJob Job, Range Samples)>();
+        var (active, reserved) = (_engine!.Active, _engine.ReservedBlocks);
+        for (; _waiting.TryPeek(out var job); _waiting.Dequeue(), _begun = 0)
+        {
+            var (prompt, left) = (job.Request.Prompt.Length, job.Request.Seeds.Count - _begun);
+            if (prompt > TokensIn(budget.Total))
+                job.Fail(TooLong("a prompt", prompt));
+            if (job.IsAbandoned)
+            {
+                job.Abandon();
+                continue;
+            }
+            var (shared, own) = KvCache.BlocksOf(model.Config, prompt, job.Request.Options.MaxNewTokens);
+            var count = (int)Math.Clamp((budget.Share / _blockBytes - reserved - shared) / own, 0, left);
+            if (active > 0 && (count < left || active + left > maxActive))
+                break;
+            // The samples of a prompt that never fit together are made in turns.
+            count = Math.Max(1, count);
+            if (!TryClaim(reserved += shared + (long)count * own))
+                break;
+            admitted.Add((job, _begun..(_begun += count)));
+            _running.Add(job);
+            active += count;
+            if (count < left)
+                break;
+        }
+        if (admitted.Count == 0)
+            return;
+        _engine.Cache.ExpectedBlocks = _claimed / _blockBytes;
+        _engine.AdmitSamples(admitted, policyVersion);
+    }
+
+    private bool TryClaim(long blocks)
+    {
+        var more = Math.Min(blocks * _blockBytes, budget.Total) - _claimed;
+        if (more > 0 && !budget.TryClaim(more))
+            return false;
+        _claimed += Math.Max(0, more);
+        return true;
+    }
+
+    private void Release(bool keepsCache)
+    {
+        if (!keepsCache)
+        {
+            _engine?.Dispose();
+            _engine = null;
+        }
+        budget.Release(_claimed);
+        _claimed = 0;
+    }
+
+    private long TokensIn(long bytes) => bytes / _blockBytes * CachedLayer.BlockTokens;
+
+    private HostMemoryException TooLong(string what, int tokens) => new(
+        $"the key-value cache has memory for {TokensIn(budget.Total)} tokens ({budget.Total >> 20} MiB), too few for {what} of {tokens}: "
+        + "lower model.max_length or sampling.max_new_tokens, or free memory on the model host");
+}
