@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using SelfJudge.Abstractions;
+using SelfJudge.Answering;
 using SelfJudge.CommandLine;
 using SelfJudge.Hosting.Clustering;
 

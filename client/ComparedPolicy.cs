@@ -1,3 +1,5 @@
+using SelfJudge.Answering;
+using SelfJudge.Answering.Models;
 using SelfJudge.Preferences.Data;
 using SelfJudge.Preferences.Templates;
 
@@ -13,7 +15,7 @@ internal sealed record ComparedPolicy(string Name, SubmittedModel? Model, IReadO
     {
         if (File.Exists(named))
             return new ComparedPolicy(Path.GetFullPath(named), null, PreferenceFiles.ReadAnswers(named));
-        var model = SubmittedModel.Resolve(named, template, null, option: null);
+        var model = NamedModel.Resolve(named, template, null, option: null);
         return new ComparedPolicy(model.Name, model, []);
     }
 

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using SelfJudge.Answering.Answers;
 using SelfJudge.Preferences.Data;
 using SelfJudge.Preferences.Evaluation;
 using SelfJudge.Preferences.Judging;

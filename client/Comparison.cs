@@ -1,5 +1,7 @@
 using System.Text;
 using System.Text.Json;
+using SelfJudge.Answering;
+using SelfJudge.Answering.Answers;
 using SelfJudge.Preferences.Data;
 using SelfJudge.Preferences.Judging;
 using SelfJudge.Preferences.Templates;
@@ -23,7 +25,7 @@ internal sealed class Comparison(IReadOnlyList<IReadOnlyList<Turn>> prompts, str
         if (!File.Exists(output))
             return [];
         var text = File.ReadAllText(output);
-        var whole = OutputFile.WholeLines(output, text, ComparedPrompt.Beginning, ComparisonResult.Beginning);
+        var whole = ResultLines.WholeLines(output, text, ComparedPrompt.Beginning, ComparisonResult.Beginning);
         var lines = whole.Split('\n', StringSplitOptions.RemoveEmptyEntries).ToList();
         if (lines.Count > 0 && lines[^1].StartsWith(ComparisonResult.Beginning, StringComparison.Ordinal))
         {
@@ -63,7 +65,7 @@ internal sealed class Comparison(IReadOnlyList<IReadOnlyList<Turn>> prompts, str
                 catch (Exception e) when (e is not OperationCanceledException)
                 {
                     throw new UserError($"prompt {index} was not judged: "
-                        + $"{(e is TimeoutException ? "no answer in ten minutes" : e.Message)}\nthe {index} before it are in {output}; "
+                        + $"{e.Message}\nthe {index} before it are in {output}; "
                         + $"the same command goes on from there");
                 }
                 await file.WriteLineAsync(line.ToJson());

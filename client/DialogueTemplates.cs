@@ -1,3 +1,4 @@
+using SelfJudge.Answering;
 using SelfJudge.Modeling.Checkpoints;
 using SelfJudge.Modeling.Tokenizers;
 using SelfJudge.Preferences.Recipes;

@@ -1,4 +1,6 @@
 using SelfJudge.Abstractions;
+using SelfJudge.Answering;
+using SelfJudge.Answering.Models;
 using SelfJudge.Client.Commands;
 using SelfJudge.CommandLine;
 using SelfJudge.Preferences.Judging;

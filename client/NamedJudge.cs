@@ -1,4 +1,6 @@
 using SelfJudge.Abstractions;
+using SelfJudge.Answering;
+using SelfJudge.Answering.Models;
 using SelfJudge.Client.Commands;
 using SelfJudge.Grains.Replicas;
 using SelfJudge.Preferences.Judging;
@@ -26,7 +28,7 @@ internal sealed record NamedJudge(string Name, IReadOnlyList<string> Templates, 
         templates = [.. templates.Select(t => CommonOptions.ParseJudgeTemplate(t, "--judge-template"))];
         if (judge is JudgeRef.Endpoint { At: var endpoint })
             return OfEndpoint(templates.Count > 0 ? endpoint with { Templates = templates } : endpoint);
-        var submitted = SubmittedModel.Resolve(named, null, null, option: "--judge");
+        var submitted = NamedModel.Resolve(named, null, null, option: "--judge");
         return new NamedJudge(submitted.Name, templates.Count > 0 ? templates : submitted.JudgeTemplates,
             JudgeCatalog.OfModels(submitted.Chain));
     }

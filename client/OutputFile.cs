@@ -1,4 +1,5 @@
 using SelfJudge.Abstractions;
+using SelfJudge.Answering;
 
 namespace SelfJudge.Client;
 
@@ -22,22 +23,6 @@ internal static class OutputFile
             throw new UserError($"--out {file} is {input}, which the command reads: name another file");
         OutputPlace.TryFile(file);
         return file;
-    }
-
-    /// <summary>
-    /// What is whole in the text of a file of one JSON object a line. Behind its last line break may stand what a crash has left
-    /// of a line that began with one of <paramref name="beginnings"/>: no other file is cut.
-    /// </summary>
-    /// <exception cref="UserError">Something else stands there.</exception>
-    public static string WholeLines(string file, string text, params IReadOnlyList<string> beginnings)
-    {
-        var whole = text[..(text.LastIndexOf('\n') + 1)];
-        var rest = text[whole.Length..];
-        if (rest.Length > 0 && !beginnings.Any(b =>
-            rest.StartsWith(b, StringComparison.Ordinal) || b.StartsWith(rest, StringComparison.Ordinal)))
-            throw new UserError($"{file}:{whole.Count(c => c == '\n') + 1}: no line that this command writes; "
-                + "name another file with --out");
-        return whole;
     }
 
     private static bool IsOfTheSystem(string path) =>

@@ -1,4 +1,5 @@
 using System.Text;
+using SelfJudge.Answering;
 
 namespace SelfJudge.Client;
 

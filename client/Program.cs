@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text.RegularExpressions;
+using SelfJudge.Answering;
 using SelfJudge.Client;
 using SelfJudge.Client.Commands;
 using SelfJudge.CommandLine;
@@ -15,6 +16,7 @@ var root = new RootCommand("SelfJudge.Actors: align language models by on-policy
     PlanCommand.Create(),
     SubmitCommand.Create(),
     CompareCommand.Create(),
+    new Command("evaluate", "Measure a model by a public benchmark.") { IfevalCommand.Create() },
     GenerateCommand.Create(),
     ChatCommand.Create(),
     JudgeCommand.Create(),

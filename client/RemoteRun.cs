@@ -1,4 +1,5 @@
 using SelfJudge.Abstractions;
+using SelfJudge.Answering;
 using SelfJudge.Runs.Folders;
 
 namespace SelfJudge.Client;
@@ -32,12 +33,14 @@ internal static class RemoteRun
     /// <exception cref="OrleansException">No silo answers in a minute.</exception>
     public static async Task<RunStatus> GetStatus(IRunGrain run)
     {
-        for (var since = TimeProvider.System.GetTimestamp(); ;)
+        // From the first failure on: a machine that slept finds its question overdue.
+        for (long? since = null; ;)
             try
             {
                 return await run.GetStatus().WaitAsync(AnswerLimit);
             }
-            catch (Exception e) when (e is OrleansException or TimeoutException && TimeProvider.System.GetElapsedTime(since) < Patience)
+            catch (Exception e) when (e is OrleansException or TimeoutException
+                && TimeProvider.System.GetElapsedTime(since ??= TimeProvider.System.GetTimestamp()) < Patience)
             {
                 await Task.Delay(CheckPeriod);
             }

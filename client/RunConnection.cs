@@ -1,4 +1,5 @@
 using SelfJudge.Abstractions;
+using SelfJudge.Answering;
 using SelfJudge.CommandLine;
 using SelfJudge.Runs.Folders;
 

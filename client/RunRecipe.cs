@@ -1,3 +1,4 @@
+using SelfJudge.Answering;
 using SelfJudge.Client.Commands;
 using SelfJudge.Modeling.Checkpoints;
 using SelfJudge.Preferences.Data;
@@ -34,7 +35,7 @@ internal static class RunRecipe
         }
         else if (recipe is { Evaluation: not null, Data.WorldPairs: 0, Model.Path: { } start })
             CheckJudge("model.path", start, recipe.Model.DialogueTemplate, recipe.Judge.Templates);
-        var read = recipe.Data.WorldPairs > 0 ? null : new FileTrainingData(recipe.Data, recipe.Seed);
+        var read = recipe.Data.WorldPairs > 0 ? null : new FileTrainingData(recipe.Data, recipe.Seed, recipe.Revision);
         if (read is not null)
         {
             Console.WriteLine($"data: {read.Report.Read} rows read, {read.Report.Kept} kept");
@@ -68,7 +69,7 @@ internal static class RunRecipe
             recipe.Data.ExtraAnswers }.Concat(recipe.Data.Sources.Select(s => s.Path)).OfType<string>();
         if (named.Any(p => !Path.Exists(p)))
             return (recipe, null);
-        var read = RecipeData.Load(recipe.Data, recipe.Seed);
+        var read = RecipeData.Load(recipe.Data, recipe.Seed, revision: recipe.Revision);
         return (EpochSteps.Resolve(recipe, read), read);
     }
 
@@ -184,7 +185,8 @@ internal static class RunRecipe
     private static string Scalar(string text) =>
         text.All(c => char.IsAsciiLetterOrDigit(c) || c is '/' or '_' or '-' or '.') ? text : Quoted(text);
 
-    private static string Quoted(string text) => $"'{text.Replace("'", "''", StringComparison.Ordinal)}'";
+    /// <summary>A text as the value of a setting.</summary>
+    public static string Quoted(string text) => $"'{text.Replace("'", "''", StringComparison.Ordinal)}'";
 
     private static List<string> TemplatesOf(IReadOnlyList<string> named) =>
         [.. named.Select(t => JudgeTemplate.IsFile(t) ? Existing(t, "judge.templates")! : t)];

@@ -7,6 +7,7 @@ using Microsoft.Extensions.Logging;
 using Orleans.Configuration;
 using Orleans.Messaging;
 using SelfJudge.Abstractions;
+using SelfJudge.Answering;
 using SelfJudge.Client.Commands;
 using SelfJudge.Hosting;
 using SelfJudge.Modeling.Hosting;

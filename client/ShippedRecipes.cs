@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using SelfJudge.Answering;
 
 namespace SelfJudge.Client;
 

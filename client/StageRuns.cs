@@ -1,4 +1,5 @@
 using SelfJudge.Abstractions;
+using SelfJudge.Answering;
 using SelfJudge.Client.Commands;
 using SelfJudge.Preferences.Evaluation;
 using SelfJudge.Preferences.Methods;

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Security.Cryptography;
+using SelfJudge.Answering;
 using SelfJudge.CommandLine;
 
 namespace SelfJudge.Client.Commands;

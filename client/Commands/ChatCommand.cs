@@ -1,4 +1,5 @@
 using System.CommandLine;
+using SelfJudge.Answering.Models;
 using SelfJudge.Modeling.Checkpoints;
 using SelfJudge.Modeling.Tokenizers;
 using SelfJudge.Preferences.Randomness;

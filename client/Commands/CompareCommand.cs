@@ -2,6 +2,8 @@ using System.CommandLine;
 using System.IO.Hashing;
 using System.Text;
 using System.Text.Json;
+using SelfJudge.Answering;
+using SelfJudge.Answering.Answers;
 using SelfJudge.CommandLine;
 using SelfJudge.Preferences.Data;
 using SelfJudge.Preferences.Judging;
@@ -166,7 +168,7 @@ internal static class CompareCommand
                     B = sides[1].Name,
                     judge.Name,
                     Models = judge.Source.IsModel ? judge.Source.Models.Select(c => c.Id) : null,
-                    Templates = judge.Templates.Select(Submission.ContentOf),
+                    Templates = judge.Templates.Select(Answerer.ContentOf),
                     Inconsistent = $"{inconsistent}",
                     Answers = sides.Select(s => s.Model is null ? s.AnswersTo(prompts).Select(x => x.Answer) : []),
                     Jobs = _submissions.Select(s => s?.Job)

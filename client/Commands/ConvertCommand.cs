@@ -1,4 +1,5 @@
 using System.CommandLine;
+using SelfJudge.Answering;
 using SelfJudge.CommandLine;
 using SelfJudge.Modeling.Checkpoints;
 using SelfJudge.Preferences.Recipes;
@@ -54,7 +55,7 @@ internal static class ConvertCommand
                     + $"--model BASE --adapter {named}");
         if (File.Exists(Path.Combine(named, "config.json")))
             return (Path.GetFullPath(named), null);
-        var folder = RunNames.TryFind(named) ?? throw SubmittedModel.Unknown(named, "--model");
+        var folder = RunNames.TryFind(named) ?? throw NamedModel.Unknown(named, "--model");
         var recipe = RecipeFile.LoadOfRun(folder.Recipe);
         if (folder.OutputOf(recipe, recipe.Stages[^1]) is var output && !Directory.Exists(output))
             throw new UserError($"run {folder.Name} has no model yet: {output} is not there; go on with it by 'resume {folder.Path}', or "

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using SelfJudge.Answering;
 using SelfJudge.Modeling.Files;
 using SelfJudge.Preferences.Data;
 using SelfJudge.Preferences.Recipes;

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using SelfJudge.Answering;
 using SelfJudge.CommandLine;
 using SelfJudge.Preferences.Evaluation;
 using SelfJudge.Preferences.Learning;
@@ -14,7 +15,7 @@ internal static class DemoCommand
     {
         var seed = CommonOptions.Seed("Seed of the run; the first of several.");
         var seeds = CommonOptions.Seeds("Repeat the run over so many seeds, and report mean and interval.", 1);
-        var quick = new Option<bool>("--quick") { Description = "A shorter run with smaller numbers, under half a minute." };
+        var quick = new Option<bool>("--quick") { Description = "A shorter run with smaller numbers, as a trial." };
         var all = new Option<bool>("--all")
         {
             Description = "Train the paper's plain form of JSFT too, and show both judges; half a minute more."
@@ -23,6 +24,8 @@ internal static class DemoCommand
         var device = new DeviceOptions();
         var command = new Command("demo", "Align a small model by self-judgment, from nothing, and show that it worked.") { seed, seeds,
             quick, all, output };
+        var onModel = new ModelDemoOptions();
+        onModel.AddTo(command);
         device.AddTo(command);
         command.SetAction((parse, cancellation) =>
         {
@@ -32,6 +35,8 @@ internal static class DemoCommand
             var verbose = parse.GetValue(CommandLineProgram.Verbose);
             if (parse.GetValue(quick))
                 Console.WriteLine("--quick: fewer steps and prompts; its figures are not the demo's");
+            if (onModel.IsChosen(parse, seeds, all))
+                return onModel.Run(parse, parse.GetValue(seed), parse.GetValue(quick), parse.GetValue(output), computing, cancellation);
             return parse.GetValue(seeds) switch
             {
                 var count when parse.GetValue(seed) > ulong.MaxValue - (ulong)count =>

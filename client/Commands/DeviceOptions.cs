@@ -1,4 +1,5 @@
 using System.CommandLine;
+using SelfJudge.Answering;
 using SelfJudge.CommandLine;
 using SelfJudge.Modeling.Hosting;
 using SelfJudge.Modeling.Tensors;

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using SelfJudge.Answering;
 using SelfJudge.Preferences.Templates;
 
 namespace SelfJudge.Client.Commands;

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using SelfJudge.Answering;
 using SelfJudge.CommandLine;
 using SelfJudge.Preferences.Data;
 using SelfJudge.Preferences.Methods;
@@ -28,7 +29,7 @@ internal static class JsftCommand
         var recipe = new Option<string?>("--recipe")
         {
             Description =
-            $"A recipe whose stages are supervised; {DefaultRecipe}, the paper's settings, if left out."
+            $"A recipe whose stages are supervised; {DefaultRecipe}, the paper's batch and rate, if left out."
         };
         var judgeTemplate = new Option<string[]>("--judge-template")
         {

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using SelfJudge.Abstractions;
+using SelfJudge.Answering;
 using SelfJudge.CommandLine;
 using SelfJudge.Preferences.Templates;
 

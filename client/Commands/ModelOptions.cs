@@ -1,4 +1,6 @@
 using System.CommandLine;
+using SelfJudge.Answering;
+using SelfJudge.Answering.Models;
 using SelfJudge.CommandLine;
 using SelfJudge.Preferences.Judging;
 using SelfJudge.Preferences.Sampling;
@@ -28,7 +30,7 @@ internal sealed class ModelOptions
     public SubmittedModel Resolve(ParseResult parse, string? judgeTemplate = null, string? template = null)
     {
         _ = Device.Resolve(parse, Cluster.Resolve(parse));
-        return SubmittedModel.Resolve(parse.GetValue(Model), parse.GetValue(Template) ?? template, judgeTemplate, parse.GetValue(Adapter));
+        return NamedModel.Resolve(parse.GetValue(Model), parse.GetValue(Template) ?? template, judgeTemplate, parse.GetValue(Adapter));
     }
 
     public Task<LoadedModel> Open(ParseResult parse, SubmittedModel model) =>

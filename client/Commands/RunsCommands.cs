@@ -1,5 +1,6 @@
 using System.CommandLine;
 using SelfJudge.Abstractions;
+using SelfJudge.Answering;
 using SelfJudge.CommandLine;
 using SelfJudge.Preferences.Evaluation;
 using SelfJudge.Preferences.Recipes;

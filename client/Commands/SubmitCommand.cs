@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Diagnostics;
+using SelfJudge.Answering.Answers;
 using SelfJudge.CommandLine;
 using SelfJudge.Preferences.Data;
 using SelfJudge.Preferences.Judging;
@@ -54,7 +55,7 @@ internal static class SubmitCommand
             var computing = device.Resolve(parse, called);
             var file = OutputFile.Check(parse.GetValue(output)!, parse.GetValue(prompts));
             var batch = PreferenceFiles.ReadPrompts(parse.GetValue(prompts)!).ToList();
-            var resolved = SubmittedModel.Resolve(parse.GetValue(model), parse.GetValue(template), parse.GetValue(judgeTemplate));
+            var resolved = NamedModel.Resolve(parse.GetValue(model), parse.GetValue(template), parse.GetValue(judgeTemplate));
             resolved.CheckRoles(batch);
             var submission = new Submission(batch, resolved, sampling.Resolve(parse, resolved.Sampling), parse.GetValue(samples),
                 parse.GetValue(sampling.Seed), prior.Resolve(parse, resolved), file);

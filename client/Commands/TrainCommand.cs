@@ -1,4 +1,5 @@
 using System.CommandLine;
+using SelfJudge.Answering;
 using SelfJudge.CommandLine;
 
 namespace SelfJudge.Client.Commands;

@@ -1,3 +1,4 @@
+using SelfJudge.Answering;
 using SelfJudge.Preferences.Templates;
 
 namespace SelfJudge.Client.Tests;

@@ -1,3 +1,4 @@
+using SelfJudge.Answering;
 using SelfJudge.Preferences.Data;
 using SelfJudge.Preferences.Judging;
 using SelfJudge.Preferences.Templates;

@@ -1,3 +1,4 @@
+using SelfJudge.Answering;
 using SelfJudge.Runs.Folders;
 using SelfJudge.Tests.Shared;
 

@@ -1,4 +1,6 @@
 using SelfJudge.Abstractions;
+using SelfJudge.Answering;
+using SelfJudge.Answering.Models;
 using SelfJudge.Preferences.Sampling;
 using SelfJudge.Runs.Judging;
 

@@ -1,3 +1,5 @@
+using SelfJudge.Answering;
+using SelfJudge.Answering.Answers;
 using SelfJudge.Tests.Shared;
 
 namespace SelfJudge.Client.Tests;
@@ -48,10 +50,10 @@ public sealed class OutputFileTests : IDisposable
     [InlineData("{\"index\":0", "")]
     [InlineData("", "")]
     public void What_a_crash_has_left_of_a_line_is_cut_off(string text, string whole) =>
-        Assert.Equal(whole, OutputFile.WholeLines("f", text, "{\"index\":", "{\"summary\":"));
+        Assert.Equal(whole, ResultLines.WholeLines("f", text, "{\"index\":", "{\"summary\":"));
 
     [Fact]
     public void A_file_of_somebody_else_is_not_cut() =>
         Assert.Equal("f:3: no line that this command writes; name another file with --out",
-            Refusal(() => OutputFile.WholeLines("f", "a\nb\nnotes", "{\"index\":")));
+            Refusal(() => ResultLines.WholeLines("f", "a\nb\nnotes", "{\"index\":")));
 }

@@ -1,3 +1,4 @@
+using SelfJudge.Answering;
 using SelfJudge.Tests.Shared;
 
 namespace SelfJudge.Client.Tests;

@@ -1,3 +1,4 @@
+using SelfJudge.Answering;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Tests.Shared;
 

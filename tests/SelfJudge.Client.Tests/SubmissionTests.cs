@@ -1,5 +1,8 @@
 using System.Reflection;
 using SelfJudge.Abstractions;
+using SelfJudge.Answering;
+using SelfJudge.Answering.Answers;
+using SelfJudge.Answering.Models;
 using SelfJudge.Modeling.Hosting;
 using SelfJudge.Preferences.Judging;
 using SelfJudge.Preferences.Sampling;

@@ -1,3 +1,4 @@
+using SelfJudge.Answering;
 using SelfJudge.Modeling.Hosting;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Tests.Shared;
@@ -23,7 +24,7 @@ public sealed class WorldModelTests : IDisposable
             await host.LoadAsync("m", new ModelSource(null, initial, null, "world"), CancellationToken.None);
             await host.SaveAsync("m", model, "");
         }
-        Assert.Same(BuiltInWorld.Harbour, SubmittedModel.Resolve(model, null, null).FindWorld());
+        Assert.Same(BuiltInWorld.Harbour, NamedModel.Resolve(model, null, null).FindWorld());
         Assert.Equal($"{model} knows the words of the built-in world harbour alone, and the recipe's is meadow: name the world with "
             + "--set data.world=harbour, or another model",
             Assert.Throws<UserError>(() => RunRecipe.Load("smoke", model, [], [], [])).Message);

@@ -1,4 +1,5 @@
 using System.Text;
+using SelfJudge.Answering;
 using SelfJudge.Client;
 using SelfJudge.Preferences.Data;
 using SelfJudge.Preferences.Recipes;

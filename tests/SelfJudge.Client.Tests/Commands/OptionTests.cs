@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Net;
+using SelfJudge.Answering;
 using SelfJudge.Client.Commands;
 using SelfJudge.CommandLine;
 using SelfJudge.Modeling.Hosting;
@@ -108,7 +109,7 @@ public sealed class OptionTests
         using var folder = new TemporaryFolder();
         File.WriteAllText(folder.In("file"), "");
         string Refusal(string named, string? option) =>
-            Assert.Throws<UserError>(() => SubmittedModel.Resolve(named, null, null, option: option)).Message;
+            Assert.Throws<UserError>(() => NamedModel.Resolve(named, null, null, option: option)).Message;
         Assert.Equal($"--model {folder.Path}: the folder holds no model (config.json), no adapter (adapter_config.json) and no run "
             + $"(recipe.yaml)", Refusal(folder.Path, "--model"));
         Assert.StartsWith($"{folder.In("file")}: is a file; ", Refusal(folder.In("file"), null));

@@ -4,7 +4,7 @@ using SelfJudge.Grains.Replicas;
 using SelfJudge.Modeling.Checkpoints;
 using SelfJudge.Runs.Models;
 
-namespace SelfJudge.Client;
+namespace SelfJudge.Answering.Models;
 
 /// <summary>The folders of the models that this console asks about, for hosts that do not see them. They get no others.</summary>
 internal sealed class OwnModels(IEnumerable<ModelReference> models) : IModelOwner

@@ -1,39 +1,22 @@
 using System.IO.Hashing;
 using System.Text;
 using SelfJudge.Abstractions;
+using SelfJudge.Answering;
+using SelfJudge.Answering.Models;
 using SelfJudge.Client.Commands;
 using SelfJudge.Modeling.Checkpoints;
 using SelfJudge.Modeling.Tokenizers;
-using SelfJudge.Preferences.Judging;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Preferences.Sampling;
 using SelfJudge.Preferences.Templates;
 using SelfJudge.Runs.Folders;
 using SelfJudge.Runs.Models;
-using SelfJudge.World;
 
 namespace SelfJudge.Client;
 
-/// <summary>A model that prompts are submitted to: what a host must load, in order, and how to talk to it. The last one loaded is the
-/// model.</summary>
-internal sealed record SubmittedModel(string Name, IReadOnlyList<ModelReference> Chain, IReadOnlyList<string> JudgeTemplates,
-    SamplingOptions Sampling)
+/// <summary>Finds the model that an option or an argument names.</summary>
+internal static class NamedModel
 {
-    /// <summary>What a run's evaluation has likelihood count in tournaments.</summary>
-    public MatchPrior Prior { get; init; } = new();
-
-    /// <summary>What the last stage of a run started from, as <see cref="Chain"/> has the model; empty for what is no run.</summary>
-    public IReadOnlyList<ModelReference> Reference { get; init; } = [];
-
-    /// <summary>The built-in world whose words are all that it knows; null for a model that is no world's.</summary>
-    public BuiltInWorld? FindWorld() => Chain.FirstOrDefault(c => c.BaseId is null)?.Folder is { } folder
-        ? WorldTokenizer.WorldOf(ModelFolder.ReadTokenizer(folder)) : null;
-
-    public string Id => Chain[^1].Id;
-
-    /// <summary>The model without its adapter; itself where it has none.</summary>
-    public string BaseId => Chain[^1].BaseId ?? Id;
-
     /// <summary>A run's result, or a model or adapter folder. Of a run, templates and sampling are its recipe's unless named
     /// here.</summary>
     /// <param name="named">A run or a folder; the newest completed run where null.</param>
@@ -67,14 +50,6 @@ internal sealed record SubmittedModel(string Name, IReadOnlyList<ModelReference>
                 else if (model.Chain.FirstOrDefault(p => p.BaseId is null)?.Folder is { } baseFolder)
                     AdapterFolder.Check(folder, ModelFolder.ReadConfig(baseFolder));
         return model with { Chain = WithContent(model.Chain), Reference = WithContent(model.Reference) };
-    }
-
-    /// <summary>Looks whether the model's template takes dialogues, before any work: <see cref="PromptEncoder.CheckRoles"/>.</summary>
-    /// <exception cref="InvalidDataException">It refuses one.</exception>
-    public void CheckRoles(IEnumerable<IReadOnlyList<Turn>> dialogues)
-    {
-        if (Chain[0].Folder is { } folder)
-            ModelFolder.ReadEncoder(folder, Chain[^1].DialogueTemplate).CheckRoles(dialogues);
     }
 
     /// <summary>What is said of a name that is neither a run's nor a folder's of a model or an adapter.</summary>

@@ -5,7 +5,7 @@ using SelfJudge.Modeling.Hosting;
 using SelfJudge.Preferences.Templates;
 using SelfJudge.Runs.Models;
 
-namespace SelfJudge.Client;
+namespace SelfJudge.Answering.Models;
 
 /// <summary>
 /// The model hosts of a cluster, among which the work on some models is shared. What one of them leaves undone that dies, another does.

@@ -7,7 +7,7 @@ using SelfJudge.Preferences.Sampling;
 using SelfJudge.Preferences.Templates;
 using SelfJudge.Preferences.Tournaments;
 
-namespace SelfJudge.Client;
+namespace SelfJudge.Answering.Answers;
 
 /// <summary>What became of one submitted prompt: a line of the output file, keys in snake_case.</summary>
 /// <param name="Index">The prompt's place in the input, from 0.</param>
@@ -21,7 +21,8 @@ internal sealed record PromptResult(int Index, string Job, IReadOnlyList<PromptT
     /// <summary>How every line begins.</summary>
     public const string Beginning = "{\"index\":";
 
-    private static readonly JsonSerializerOptions Json = new()
+    /// <summary>How results are written and read.</summary>
+    public static readonly JsonSerializerOptions Json = new()
     {
         PropertyNamingPolicy = JsonNamingPolicy.SnakeCaseLower,
         Encoder = System.Text.Encodings.Web.JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
@@ -30,9 +31,12 @@ internal sealed record PromptResult(int Index, string Job, IReadOnlyList<PromptT
         RespectNullableAnnotations = true,
     };
 
+    /// <summary>The same for a file that holds one object.</summary>
+    public static readonly JsonSerializerOptions IndentedJson = new(Json) { WriteIndented = true };
+
     public static PromptResult Of(string job, IReadOnlyList<Turn> prompt, PromptOutcome outcome) => new(
         outcome.Index, job, PromptTurn.Of(prompt), outcome.Champion.Text, outcome.Bracket.Champion,
-        [.. outcome.Completions.Select(c => new CompletionResult(c.Text, c.Seed, c.Finish, c.Ids.Length, c.LogProbs.Sum(p => (double)p)))],
+        [.. outcome.Completions.Select(CompletionResult.Of)],
         outcome.Bracket.Seeding, [.. outcome.Bracket.Matches.Select(MatchResult.Of)]);
 
     public string ToJson() => JsonSerializer.Serialize(this, Json);
@@ -49,7 +53,10 @@ internal sealed record PromptTurn(Role Role, string Content)
 
 /// <summary>One sampled response.</summary>
 /// <param name="LogProb">Of its tokens together under the model, in nats.</param>
-internal sealed record CompletionResult(string Text, ulong Seed, FinishReason Finish, int Tokens, double LogProb);
+internal sealed record CompletionResult(string Text, ulong Seed, FinishReason Finish, int Tokens, double LogProb)
+{
+    public static CompletionResult Of(Completion c) => new(c.Text, c.Seed, c.Finish, c.Ids.Length, c.LogProbs.Sum(p => (double)p));
+}
 
 /// <summary>A match between two completions, by index.</summary>
 internal sealed record MatchResult

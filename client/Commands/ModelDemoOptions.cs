@@ -1,0 +1,73 @@
+using System.CommandLine;
+using System.Text.Json;
+using SelfJudge.Answering;
+using SelfJudge.Answering.Answers;
+using SelfJudge.Answering.Benchmarks;
+using SelfJudge.Answering.Exercises;
+using SelfJudge.Client.ModelDemo;
+using SelfJudge.CommandLine;
+using SelfJudge.Modeling.Files;
+using SelfJudge.Runs.Folders;
+
+namespace SelfJudge.Client.Commands;
+
+/// <summary><c>demo --model</c>: the method on a published chat model, which learns to keep instructions.</summary>
+internal sealed class ModelDemoOptions
+{
+    private readonly Option<string?> _model = new("--model")
+    {
+        Description = "The Hugging Face folder of a chat model, which is taught to keep instructions from its own answers. It takes "
+            + "hours; the same command with the same --out goes on where it stopped.",
+    };
+    private readonly Option<string?> _questions =
+        new("--questions") { Description = "With --model: IFEval's input_data.jsonl, to measure every stage on it too." };
+    private readonly Option<bool> _validation =
+        new("--validation") { Description = "With --model: measure on validation prompts, to choose settings, and not on test prompts." };
+    private readonly Option<string[]> _settings =
+        new("--set") { Description = "With --model: a key of the stage JSFT, DPO, Judge or Self-Judge, as stages.DPO.steps=50." };
+
+    private Option[] All => [_model, _questions, _validation, _settings];
+
+    public void AddTo(Command command) => Array.ForEach(All, command.Add);
+
+    /// <summary>Whether a model is named.</summary>
+    /// <param name="ofWorld">Options of the demo on the built-in world alone.</param>
+    /// <exception cref="UserError">An option of the other demo is given.</exception>
+    public bool IsChosen(ParseResult parse, params Option[] ofWorld)
+    {
+        var isChosen = parse.GetValue(_model) is not null;
+        return (isChosen ? ofWorld : All).FirstOrDefault(o => parse.GetResult(o) is { Implicit: false }) is not { } stray ? isChosen
+            : throw new UserError($"{stray.Name} {(isChosen ? "does not go with --model: leave it out" : "needs --model FOLDER")}");
+    }
+
+    public async Task<int> Run(ParseResult parse, ulong seed, bool isQuick, string? output, DeviceChoice device,
+        CancellationToken cancellation)
+    {
+        if (NamedModel.Resolve(parse.GetValue(_model), null, null).Chain is not [{ Folder: { } model }])
+            throw new UserError($"--model {parse.GetValue(_model)} has an adapter: merge it first, with convert --merge");
+        var plan = new DemoPlan(model, seed, isQuick, parse.GetValue(_settings) ?? []);
+        plan.Check();
+        var ifeval = parse.GetValue(_questions) is { } file ? Ifeval.ReadQuestions(file) : null;
+        var root = RunNames.New(output, "instructions", RunMarker.Runs);
+        using var held = FolderLock.Take(root, RunMarker.Runs);
+        var folder = new DemoFolder(root.Path, plan, device, parse.GetValue(CommandLineProgram.Verbose), cancellation);
+        folder.Open();
+        Console.WriteLine($"demo on {model} in {root.Path}");
+        try
+        {
+            var training = new DemoTraining(folder, await folder.Draft(ExerciseSplit.Train, plan.Drafts));
+            var result = await new DemoEvaluation(folder, await training.Run())
+                .Run(parse.GetValue(_validation) ? ExerciseSplit.Validation : ExerciseSplit.Test, ifeval, training.Kinds);
+            AtomicFolder.WriteFile(folder.In("figures.json"), JsonSerializer.Serialize(result, PromptResult.IndentedJson));
+            AtomicFolder.WriteFile(root.Report, DemoReport.Html(result));
+            DemoReport.Print(result);
+            Console.WriteLine($"\nmodel:  {folder.In(DemoTraining.Last)}\nreport: {root.Report}");
+            return RunExecutor.Succeeded;
+        }
+        catch (OperationCanceledException)
+        {
+            Console.WriteLine($"stopped: the same command with --out {root.Path} goes on");
+            return RunExecutor.Cancelled;
+        }
+    }
+}

@@ -1,0 +1,131 @@
+using System.Diagnostics;
+using System.Text.Json;
+using SelfJudge.Abstractions;
+using SelfJudge.Answering;
+using SelfJudge.Answering.Answers;
+using SelfJudge.Answering.Benchmarks;
+using SelfJudge.Answering.Exercises;
+using SelfJudge.Answering.Models;
+using SelfJudge.Client.Commands;
+using SelfJudge.Modeling.Checkpoints;
+using SelfJudge.Modeling.Files;
+using SelfJudge.Preferences.Evaluation;
+using SelfJudge.Preferences.Judging;
+using SelfJudge.Preferences.Randomness;
+using SelfJudge.Preferences.Recipes;
+using SelfJudge.Preferences.Sampling;
+using SelfJudge.Preferences.Templates;
+using SelfJudge.Runs.Folders;
+
+namespace SelfJudge.Client.ModelDemo;
+
+/// <summary>The folder of a demo, and the work that fills it. What it holds already is not made again.</summary>
+internal sealed class DemoFolder(string root, DemoPlan plan, DeviceChoice device, bool verbose, CancellationToken cancellation)
+{
+    // Every token of the template is paid for twice in every match.
+    private const string ShortTemplate = """
+        name: brief
+        user: "{content}"
+        text: "{context}\n\nAnswer A:\n{response_a}\n\nAnswer B:\n{response_b}\n\nThe instructions are kept better by "
+        """;
+
+    public DemoPlan Plan => plan;
+
+    public string In(string name) => Path.Combine(root, name);
+
+    /// <exception cref="UserError">The folder holds another demo.</exception>
+    public void Open()
+    {
+        var said = JsonSerializer.Serialize(new { plan.Model, plan.Seed, plan.IsQuick, plan.Settings }, PromptResult.IndentedJson);
+        if (File.Exists(In("demo.json")) && File.ReadAllText(In("demo.json")) != said)
+            throw new UserError($"{root} holds a demo with another --model, --seed, --quick or --set (see its demo.json): give the same "
+                + "ones, or name another folder with --out");
+        foreach (var part in new[] { "answers", "data", "merged", "seconds" })
+            Directory.CreateDirectory(In(part));
+        AtomicFolder.WriteFile(In("demo.json"), said);
+        AtomicFolder.WriteFile(In("judge.yaml"), ShortTemplate);
+    }
+
+    public ulong SeedOf(string purpose) => Seeds.Derive(plan.Seed, purpose);
+
+    /// <summary>What the answers of a phase took, in all executions that were not killed.</summary>
+    public double SecondsOf(string phase) =>
+        File.Exists(In($"seconds/{phase}")) && double.TryParse(File.ReadAllText(In($"seconds/{phase}")), out var seconds) ? seconds : 0;
+
+    /// <summary>What the steps of a stage took.</summary>
+    public double StepSecondsOf(string phase) => RunResult.Load(new RunFolder(In(phase)).Result).Stages[0].Seconds;
+
+    /// <summary>Has the model as it came answer everyday requests.</summary>
+    public async Task<ExerciseMaker> Draft(ExerciseSplit split, int count)
+    {
+        var requests = EverydayRequests.Of(split, count, SeedOf("requests"));
+        var answers = await Answer($"drafts-{split}".ToLowerInvariant(), plan.Model,
+            [.. requests.Select((r, i) => new Question(i, r.Request, []))], plan.Sampling, 1, isJudged: false);
+        return new ExerciseMaker(requests.Zip(answers, (request, answer) => request with { Text = answer.Response }), split);
+    }
+
+    public async Task<IReadOnlyList<SheetAnswer>> Answer(string phase, string model, IReadOnlyList<Question> questions,
+        SamplingOptions sampling, int samples, bool isJudged)
+    {
+        var answerer = new Answerer(Resolve(model), sampling, samples, SeedOf("answers"), new MatchPrior());
+        var sheet = new AnswerSheet([.. questions.Select(q => (q.Key, q.Prompt))], answerer, In($"answers/{phase}.jsonl"), isJudged);
+        if (sheet.ReadDone() < sheet.Count)
+            await Timed(phase, () => SheetView.Complete(phase, sheet, () => Session.Embed(device, verbose), cancellation));
+        return sheet.Answers;
+    }
+
+    /// <summary>Runs a stage on exercises, of which Self-Judge is given the prompts alone. Returns its model as whole weights.</summary>
+    /// <exception cref="UserError">The run failed.</exception>
+    public async Task<string> Train(string phase, string stage, string model, Func<IEnumerable<Exercise>> exercises, int? steps = null)
+    {
+        var run = new RunFolder(In(phase));
+        var recipe = File.Exists(run.Recipe) ? RecipeFile.LoadOfRun(run.Recipe) : NewRecipe(phase, stage, model, exercises(), steps);
+        cancellation.ThrowIfCancellationRequested();
+        if (!File.Exists(run.Result)
+            && await RunExecutor.Execute(recipe, run, null, device, verbose, cancellation) is not RunExecutor.Succeeded and var code)
+            throw code == RunExecutor.Cancelled ? new OperationCanceledException() : new UserError($"the demo ended at {phase}");
+        var (output, merged) = (run.OutputOf(recipe, recipe.Stages[0]), In($"merged/{phase}"));
+        if (!AdapterFolder.IsAdapter(output))
+            return output;
+        if (!Directory.Exists(merged))
+            ModelConversion.Convert(model, output, merge: true, bf16: false, merged);
+        return merged;
+    }
+
+    /// <summary>Nats per token of each paragraph of ordinary text, after its first word.</summary>
+    public async Task<double[]> TextLosses(string model)
+    {
+        await using var loaded = await LoadedModel.Open(Resolve(model), null, device, verbose);
+        var texts = OrdinaryText.Paragraphs.Select(p => new GivenResponse([new Turn(Role.User, p[..p.IndexOf(' ')])], p[p.IndexOf(' ')..]));
+        var scored = await loaded.LogProbs(new LogProbsRequest(loaded.Model.Id, [.. texts], Verbatim: true), cancellation);
+        return [.. scored.Responses.Select(r => -r.LogProb / r.Tokens)];
+    }
+
+    private SubmittedModel Resolve(string model) => NamedModel.Resolve(model, null, In("judge.yaml"));
+
+    private Recipe NewRecipe(string phase, string stage, string model, IEnumerable<Exercise> exercises, int? steps)
+    {
+        var (file, isOnPolicy) = (In($"data/{phase}.jsonl"), stage == DemoPlan.SelfJudging);
+        var rows = exercises.Select(object (e) => isOnPolicy ? new { e.Question.Prompt } : new { e.Question.Prompt, e.Chosen, e.Rejected });
+        AtomicFolder.WriteFile(file, string.Concat(rows.Select(row => JsonSerializer.Serialize(row, PromptResult.Json) + "\n")));
+        List<string> settings = [.. plan.SettingsOf(stage), $"data.{(isOnPolicy ? "prompts" : "pairs")}={RunRecipe.Quoted(file)}"];
+        if (steps is not null)
+            settings.Add($"stages.{stage}.steps={steps}");
+        Console.WriteLine($"\n{phase}");
+        return RunRecipe.Load(DemoPlan.RecipeOf(stage), model, [], [In("judge.yaml")], settings).Recipe;
+    }
+
+    private async Task Timed(string phase, Func<Task> work)
+    {
+        cancellation.ThrowIfCancellationRequested();
+        var clock = Stopwatch.StartNew();
+        try
+        {
+            await work();
+        }
+        finally
+        {
+            AtomicFolder.WriteFile(In($"seconds/{phase}"), $"{SecondsOf(phase) + clock.Elapsed.TotalSeconds}");
+        }
+    }
+}

@@ -1,0 +1,65 @@
+using System.Text.Json;
+using SelfJudge.Preferences.Data;
+using SelfJudge.Preferences.Sampling;
+
+namespace SelfJudge.Answering.Benchmarks;
+
+/// <summary>IFEval's files, and the settings that model cards measure it with.</summary>
+public static class Ifeval
+{
+    private const int KeysShown = 5;
+
+    /// <summary>One answer is greedy. A tournament needs samples that differ.</summary>
+    public static SamplingOptions Sampling(int samples) => new(Temperature: samples == 1 ? 0 : 0.7, MaxNewTokens: 1280);
+
+    /// <summary>Rows of <c>key</c>, <c>prompt</c>, <c>instruction_id_list</c> and <c>kwargs</c>.</summary>
+    /// <exception cref="DataException">A row is none, or a key stands twice; the message names file and line.</exception>
+    public static IReadOnlyList<Question> ReadQuestions(string path)
+    {
+        var keys = new HashSet<int>();
+        return PreferenceFiles.ReadRows(path, row =>
+        {
+            if (KeyOf(row) is not { } key || TextOf(row, "prompt") is not { } prompt
+                || Find(row, "instruction_id_list", JsonValueKind.Array) is not { } kinds
+                || Find(row, "kwargs", JsonValueKind.Array) is not { } arguments)
+                throw new FormatException("a question has a number \"key\", a text \"prompt\", and the lists \"instruction_id_list\" and "
+                    + "\"kwargs\", as in IFEval's input_data.jsonl");
+            if (kinds.GetArrayLength() == 0 || kinds.GetArrayLength() != arguments.GetArrayLength())
+                throw new FormatException("\"instruction_id_list\" and \"kwargs\" need the same number of entries, at least one");
+            if (!keys.Add(key))
+                throw new FormatException($"the key {key} stands twice: give each question its own");
+            return new Question(key, prompt,
+                [.. kinds.EnumerateArray().Zip(arguments.EnumerateArray(), (kind, given) => IfevalChecks.Of(kind.ToString(), given))]);
+        });
+    }
+
+    /// <summary>The response to each question, from rows of <c>response</c> with the question's <c>prompt</c> or <c>key</c>.</summary>
+    /// <exception cref="DataException">A question has no response or two, or a row answers no question.</exception>
+    public static IReadOnlyList<string> ReadResponses(string path, IReadOnlyList<Question> questions)
+    {
+        var (byPrompt, byKey) = (questions.ToLookup(q => q.Prompt.Trim()), questions.ToLookup(q => q.Key));
+        var responses = new Dictionary<int, string>();
+        _ = PreferenceFiles.ReadRows(path, row =>
+        {
+            var asked = TextOf(row, "prompt") is { } prompt ? byPrompt[prompt.Trim()] : KeyOf(row) is { } key ? byKey[key] : null;
+            if (asked is null || TextOf(row, "response") is not { } response)
+                throw new FormatException("an answer has a text \"response\", and its question's \"prompt\" or \"key\"");
+            return asked.FirstOrDefault(q => responses.TryAdd(q.Key, response)) ?? throw new FormatException(asked.Any()
+                ? $"question {asked.First().Key} is answered twice: keep one answer"
+                : "the row answers none of the questions: name the questions that it was made for, or remove it");
+        });
+        var missing = questions.Select(q => q.Key).Where(key => !responses.ContainsKey(key)).ToList();
+        return missing.Count == 0 ? [.. questions.Select(q => responses[q.Key])]
+            : throw new DataException($"{path}: {missing.Count} of {questions.Count} questions have no answer (keys "
+                + $"{string.Join(", ", missing.Take(KeysShown))}{(missing.Count > KeysShown ? ", …" : "")}): add their answers, or leave "
+                + "these questions out");
+    }
+
+    private static int? KeyOf(JsonElement row) =>
+        Find(row, "key", JsonValueKind.Number) is { } value && value.TryGetInt32(out var key) ? key : null;
+
+    private static string? TextOf(JsonElement row, string key) => Find(row, key, JsonValueKind.String)?.GetString();
+
+    private static JsonElement? Find(JsonElement row, string key, JsonValueKind kind) =>
+        row.ValueKind == JsonValueKind.Object && row.TryGetProperty(key, out var value) && value.ValueKind == kind ? value : null;
+}

@@ -1,0 +1,48 @@
+using SelfJudge.Abstractions;
+using SelfJudge.Modeling.Checkpoints;
+using SelfJudge.Modeling.Tokenizers;
+using SelfJudge.Preferences.Judging;
+using SelfJudge.Preferences.Sampling;
+using SelfJudge.Preferences.Templates;
+using SelfJudge.World;
+
+namespace SelfJudge.Answering.Models;
+
+/// <summary>A model that prompts are submitted to: what a host must load, in order, and how to talk to it. The last one loaded is the
+/// model.</summary>
+internal sealed record SubmittedModel(string Name, IReadOnlyList<ModelReference> Chain, IReadOnlyList<string> JudgeTemplates,
+    SamplingOptions Sampling)
+{
+    /// <summary>What a run's evaluation has likelihood count in tournaments.</summary>
+    public MatchPrior Prior { get; init; } = new();
+
+    /// <summary>What the last stage of a run started from, as <see cref="Chain"/> has the model; empty for what is no run.</summary>
+    public IReadOnlyList<ModelReference> Reference { get; init; } = [];
+
+    /// <summary>The built-in world whose words are all that it knows; null for a model that is no world's.</summary>
+    public BuiltInWorld? FindWorld() => Chain.FirstOrDefault(c => c.BaseId is null)?.Folder is { } folder
+        ? WorldTokenizer.WorldOf(ModelFolder.ReadTokenizer(folder)) : null;
+
+    public string Id => Chain[^1].Id;
+
+    /// <summary>The model without its adapter; itself where it has none.</summary>
+    public string BaseId => Chain[^1].BaseId ?? Id;
+
+    /// <summary>Looks whether the model's template takes dialogues, before any work: <see cref="PromptEncoder.CheckRoles"/>.</summary>
+    /// <exception cref="InvalidDataException">It refuses one.</exception>
+    public void CheckRoles(IEnumerable<IReadOnlyList<Turn>> dialogues)
+    {
+        if (Chain[0].Folder is { } folder)
+            ModelFolder.ReadEncoder(folder, Chain[^1].DialogueTemplate).CheckRoles(dialogues);
+    }
+
+    /// <summary>The model with all its positions, where its run kept sequences shorter for training.</summary>
+    public SubmittedModel Uncut()
+    {
+        return this with { Chain = Whole(Chain), Reference = Whole(Reference) };
+
+        // Under other ids: a host may have the shortened one loaded.
+        static IReadOnlyList<ModelReference> Whole(IReadOnlyList<ModelReference> chain) => chain.All(m => m.MaxLength is null) ? chain
+            : [.. chain.Select(m => m with { Id = $"{m.Id}+", BaseId = m.BaseId is null ? null : $"{m.BaseId}+", MaxLength = null })];
+    }
+}

@@ -1,0 +1,66 @@
+using SelfJudge.Answering.Answers;
+using SelfJudge.Answering.Benchmarks;
+using SelfJudge.Answering.Exercises;
+using SelfJudge.Preferences.Sampling;
+
+namespace SelfJudge.Answering.Tests.Exercises;
+
+public sealed class ExerciseTests
+{
+    private static readonly Question NoComma = new(1, "?", [Rule.Checked("punctuation:no_comma")]);
+
+    private static ExerciseMaker Maker(ExerciseSplit split) => new(EverydayRequests.Of(split, 20, 1).Select((d, i) =>
+        d with { Text = string.Join(' ', OrdinaryText.Paragraphs.Skip(i % 5).Take(4)) }), split);
+
+    [Fact]
+    public void Exercises_have_all_kinds_but_those_held_out_and_the_chosen_version_keeps_them()
+    {
+        var exercises = Maker(ExerciseSplit.Train).Make(1000, 1);
+        var kinds = exercises.SelectMany(e => e.Question.Instructions).Select(i => i.Kind).ToHashSet();
+        Assert.Equal(["detectable_format:constrained_response", "language:response_language"], IfevalChecks.Kinds.Except(kinds));
+        Assert.Equal([1, 2, 3], exercises.Select(e => e.Question.Instructions.Count).Distinct().Order());
+        Assert.All(exercises, e => Assert.DoesNotContain(false, e.Question.Check(e.Chosen).Strict));
+        Assert.All(exercises, e => Assert.True(e.Question.Check(e.Rejected).Strict.Contains(false) || InstructionScore.Loops(e.Rejected)));
+        Assert.Equal(["other:exclamations", "other:signature"], Maker(ExerciseSplit.Test).Make(30, 1, ofUnseenKinds: true)
+            .SelectMany(e => e.Question.Instructions).Select(i => i.Kind).Except(kinds).Order());
+    }
+
+    [Fact]
+    public void Topics_and_wordings_are_held_out()
+    {
+        Assert.Distinct(Enum.GetValues<ExerciseSplit>()
+            .SelectMany(split => EverydayRequests.Of(split, int.MaxValue, 1).Select(d => d.Topic).Distinct()));
+        static bool HasLastWording(ExerciseSplit split) =>
+            Maker(split).Make(400, 1).Any(e => e.Question.Prompt.Contains("Head it with", StringComparison.Ordinal));
+        Assert.Equal((false, true), (HasLastWording(ExerciseSplit.Train), HasLastWording(ExerciseSplit.Test)));
+    }
+
+    [Fact]
+    public void A_draft_loses_markup_repetitions_and_its_unfinished_end() => Assert.Equal(["Tea is a drink.", "It is often hot!"],
+        Prose.Clean("1. **Tea** is a drink.\n2. It is often hot!\n3. It is often hot!\nAnd then we"));
+
+    [Fact]
+    public void Answers_without_sentences_are_refused() =>
+        Assert.Throws<UserError>(() => new ExerciseMaker([new Draft("tea", "?", "1 2 3 4.")], ExerciseSplit.Train).Make(1, 1));
+
+    [Fact]
+    public void The_checks_sort_samples_and_grade_the_judge()
+    {
+        static MatchResult Match(int first, int second, double score) => new()
+        {
+            Round = 0,
+            First = first,
+            Second = second,
+            Winner = score > 0.5 ? first : second,
+            ScoreFirst = score,
+            ScoreSecond = 1 - score,
+            OrdersAgree = true,
+            Judgments = [],
+        };
+        static SheetAnswer Answer(params MatchResult[] matches) => new(1, "", "", 0, [.. new[] { "cut", "a, b", "good", "c, d" }
+            .Select(text => new CompletionResult(text, 0, text == "cut" ? FinishReason.Length : FinishReason.Stop, 1, 0))], matches);
+        Assert.Equal([("good", "a, b"), ("good", "c, d")], SamplePairs.Of(NoComma, Answer()).Select(e => (e.Chosen, e.Rejected)));
+        SheetAnswer[] judged = [Answer(Match(2, 1, 0.9)), Answer(Match(1, 2, 0.2)), Answer(Match(3, 2, 0.8)), Answer(Match(1, 3, 0.9))];
+        Assert.Equal(2.0 / 3, SamplePairs.JudgeAccuracy([.. judged.Select(_ => NoComma)], judged)!.Mean, 9);
+    }
+}
