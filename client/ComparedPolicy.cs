@@ -32,6 +32,26 @@ internal sealed record ComparedPolicy(string Name, SubmittedModel? Model, IReadO
             : rows.Count > 1 ? rows.Dequeue() : rows.Peek())];
     }
 
+    /// <summary>What is odd in a file of answers, to be said before anything is judged.</summary>
+    /// <param name="isSelection">Whether the user chose the prompts, so that answers to others are no surprise.</param>
+    /// <exception cref="UserError">It has no answer to one of the prompts.</exception>
+    public IEnumerable<string> Warnings(IReadOnlyList<IReadOnlyList<Turn>> prompts, bool isSelection)
+    {
+        if (Model is not null)
+            return [];
+        var asked = prompts.Select(Key).ToHashSet();
+        (string What, List<GivenAnswer> Rows)[] findings =
+        [
+            ("prompts that stand more than once",
+                [.. Answers.GroupBy(a => Key(a.Prompt)).Where(g => asked.Contains(g.Key) && g.Count() > 1).Select(g => g.First())]),
+            ("prompts that the other side lacks, left out", [.. Answers.Where(a => !isSelection && !asked.Contains(Key(a.Prompt)))]),
+            ("empty prompts or answers",
+                [.. AnswersTo(prompts).Where(a => string.IsNullOrWhiteSpace(a.Answer) || string.IsNullOrWhiteSpace(a.Prompt[^1].Content))]),
+        ];
+        return findings.Where(f => f.Rows.Count > 0).Select(f => $"{Name}: {f.What} ({f.Rows.Count}): "
+            + string.Join(", ", f.Rows.Take(3).Select(a => $"'{Shortened(a.Prompt[^1].Content)}'")) + (f.Rows.Count > 3 ? ", …" : ""));
+    }
+
     private static string Key(IReadOnlyList<Turn> prompt) => string.Join('\0', prompt.Select(t => $"{t.Role}\0{t.Content}"));
 
     private static string Shortened(string text) => text.Length <= 60 ? text : text[..60] + "…";

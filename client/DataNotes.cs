@@ -13,6 +13,8 @@ internal static class DataNotes
     /// <summary>Which rows were left out, and why.</summary>
     public static void PrintSkipped(DataReport report)
     {
+        foreach (var note in report.Notes)
+            Console.WriteLine($"  note: {note}");
         foreach (var (reason, rows) in report.Skipped)
             Console.WriteLine($"  skipped {rows.Count}: {reason}: "
                 + $"{string.Join(", ", rows.Places.Take(PlacesShown))}{(rows.Count > PlacesShown ? ", …" : "")}");

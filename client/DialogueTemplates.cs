@@ -1,3 +1,4 @@
+using SelfJudge.Abstractions;
 using SelfJudge.Answering;
 using SelfJudge.Modeling.Checkpoints;
 using SelfJudge.Modeling.Tokenizers;
@@ -61,6 +62,7 @@ internal static class DialogueTemplates
     {
         var parent = Path.GetDirectoryName(Path.GetFullPath(folder).TrimEnd(Path.DirectorySeparatorChar));
         var run = parent is null ? null : new RunFolder(Path.GetFileName(parent) == "stages" ? Path.GetDirectoryName(parent)! : parent);
-        return run is not null && File.Exists(run.Recipe) ? RecipeFile.LoadOfRun(run.Recipe).Model.DialogueTemplate : null;
+        return run is not null && (run.Path != parent || RunId.NameOf(folder) is "final" or "adapter") && RunMarker.IsRun(run)
+            && File.Exists(run.Recipe) ? RecipeFile.LoadOfRun(run.Recipe).Model.DialogueTemplate : null;
     }
 }

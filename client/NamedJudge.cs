@@ -16,7 +16,8 @@ internal sealed record NamedJudge(string Name, IReadOnlyList<string> Templates, 
 {
     /// <param name="named">oracle, an http(s) address, a run, or a model folder.</param>
     /// <exception cref="UserError">There is no such model or template, or something does not go with the judge named.</exception>
-    public static NamedJudge Resolve(string named, string? model, string? keyVariable, IReadOnlyList<string> templates)
+    public static NamedJudge Resolve(string named, string? model, string? keyVariable, IReadOnlyList<string> templates,
+        string? dialogueTemplate = null)
     {
         var judge = JudgeRef.ParseOption(named, new JudgeEndpoint { Model = model ?? "", KeyEnv = keyVariable });
         if (judge is not JudgeRef.Endpoint && (model ?? keyVariable) is not null)
@@ -28,7 +29,7 @@ internal sealed record NamedJudge(string Name, IReadOnlyList<string> Templates, 
         templates = [.. templates.Select(t => CommonOptions.ParseJudgeTemplate(t, "--judge-template"))];
         if (judge is JudgeRef.Endpoint { At: var endpoint })
             return OfEndpoint(templates.Count > 0 ? endpoint with { Templates = templates } : endpoint);
-        var submitted = NamedModel.Resolve(named, null, null, option: "--judge");
+        var submitted = NamedModel.Resolve(named, dialogueTemplate, null, option: "--judge");
         return new NamedJudge(submitted.Name, templates.Count > 0 ? templates : submitted.JudgeTemplates,
             JudgeCatalog.OfModels(submitted.Chain));
     }

@@ -57,7 +57,9 @@ internal static class NamedModel
         new($"{(option is null ? "" : $"{option} ")}{named}: " + (Directory.Exists(named)
         ? "the folder holds no model (config.json), no adapter (adapter_config.json) and no run (recipe.yaml)"
         : $"{(File.Exists(named) ? "is a file" : "there is no such folder or run")}; name the folder of a model, of an adapter or of a "
-            + $"run, or a run under {RunNames.Root}/, which 'runs' lists"));
+            + $"run, or a run under {RunNames.Root}/, which 'runs' lists"
+            + (!File.Exists(named) && named.Split('/') is [[not '.', ..] owner, [_, ..] name] && !Directory.Exists(owner)
+                ? $"; a model of the Hugging Face hub is fetched by: hf download {named} --local-dir {name}" : "")));
 
     // A host loads nothing under an id that it knows. So an id says what is behind it: folders are written anew, and put by
     // other templates, while a host lives.

@@ -32,6 +32,7 @@ foreach (var command in RunsCommands.Create().Concat(TokenizeCommands.Create()))
     root.Add(command);
 root.Add(ReferenceCommand.Create(root));
 SafeConsole.Use();
+ChatEndpoint.Waiting += what => Console.Error.WriteLine(what);
 return await CommandLineProgram.Run(root, args, e => e switch
 {
     UserError or ChatEndpointException or RecipeException or DataException or IOException or InvalidDataException

@@ -78,7 +78,10 @@ internal static class RunRecipe
     /// <exception cref="RecipeException">The file or a setting is wrong.</exception>
     public static Recipe Read(string path, string? model, IReadOnlyList<string> data, IReadOnlyList<string> judgeTemplates,
         IEnumerable<string> settings) =>
-        RecipeFile.Load(ShippedRecipes.Named(path), [.. Named(model, data, judgeTemplates), .. settings]);
+        RecipeFile.Load(ShippedRecipes.Named(path), [.. Named(model, data, judgeTemplates), .. settings], Warn);
+
+    /// <summary>Tells the user what is odd in a recipe.</summary>
+    public static void Warn(string warning) => Console.Error.WriteLine($"warning: {warning}");
 
     private static void CheckData(IReadOnlyList<string> data)
     {

@@ -57,10 +57,13 @@ internal static class ChatCommand
             turns.RemoveRange(0, 2);
             await Console.Error.WriteLineAsync("(the dialogue is longer than the model's context: its oldest exchange is left out)");
         }
+        if (encoder?.IsCut(turns, settings.MaxNewTokens) == true)
+            await Console.Error.WriteLineAsync("(this prompt is too long for the model and loses its beginning)");
         return await loaded.Answer([.. turns], seed, settings, cancellation);
     }
 
     // The model's own is with its host; this one counts tokens here. Models of random weights are in no folder, and nobody talks with them.
     private static PromptEncoder? Encoder(SubmittedModel model) =>
-        model.Chain[0].Folder is { } folder ? ModelFolder.ReadEncoder(folder, model.Chain[^1].DialogueTemplate) : null;
+        model.Chain[0].Folder is { } folder ? ModelFolder.ReadEncoder(folder, model.Chain[^1].DialogueTemplate, model.Chain[^1].MaxLength)
+            : null;
 }

@@ -20,6 +20,7 @@ namespace SelfJudge.Client.Commands;
 internal static class CompareCommand
 {
     private const string World = "world";
+    private const double MostWithoutVerdict = 0.05;
 
     private static readonly TimeSpan LinePeriod = TimeSpan.FromSeconds(5);
 
@@ -89,11 +90,14 @@ internal static class CompareCommand
             foreach (var (i, _) in sides.Index().Where(s => s.Item.Model is not null))
                 OutputFile.Check(AnswersOf(file, "ab"[i]), inputs);
             var named = NamedJudge.Resolve(parse.GetValue(judge)!, parse.GetValue(judgeModel), parse.GetValue(judgeKey),
-                parse.GetValue(judgeTemplates) ?? []);
+                parse.GetValue(judgeTemplates) ?? [], parse.GetValue(template));
             var asked = Prompts(parse.GetValue(prompts), sides).Take(parse.GetValue(limit) ?? int.MaxValue).ToList();
             if (named.Source == JudgeSource.Oracle && asked.Find(p => OracleJudge.Find(p) is null) is { } foreign)
                 throw new UserError($"--judge oracle: the oracle knows the built-in world's prompts only, and '{foreign[^1].Content}' is "
                     + $"none of them; name a model or an endpoint as judge");
+            var isSelection = parse.GetValue(prompts) is not null || parse.GetValue(limit) is not null;
+            foreach (var warning in sides.SelectMany(side => side.Warnings(asked, isSelection)).ToList())
+                await Console.Error.WriteLineAsync($"warning: {warning}");
             foreach (var side in sides)
                 side.Model?.CheckRoles(asked);
             var options = sides.Select(s => s.Model is null ? null : sampling.Resolve(parse, s.Model.Sampling)).ToList();
@@ -109,6 +113,9 @@ internal static class CompareCommand
             var result = await work.Run(called, computing, parse.GetValue(CommandLineProgram.Verbose), cancellation);
             if (result is null)
                 return RunExecutor.Cancelled;
+            if (result.Result.NoVerdicts > MostWithoutVerdict * result.Result.Prompts)
+                await Console.Error.WriteLineAsync($"warning: {result.Result.NoVerdicts} of {result.Result.Prompts} pairs have no verdict, "
+                    + $"more than {MostWithoutVerdict * 100:0} %: the win rate of the rest may be biased");
             if (parse.GetValue(json))
                 Terminal.Data.WriteLine(result.ToJson());
             else
@@ -214,6 +221,8 @@ internal static class CompareCommand
             var result = ComparisonResult.Of(_sides[0].Name, _sides[1].Name, _judge.Name, _judge.Templates,
                 _judge.NoteOn(_sides[0], _sides[1]), _inconsistent, lines);
             _comparison.Write(result);
+            foreach (var (reason, count) in lines.Where(l => l.Winner is null).CountBy(l => ChatJudge.ReasonOf(l.Unreadable)))
+                await _progress.WriteLineAsync($"no verdict on {count} pairs: {reason}");
             return result;
         }
 

@@ -20,7 +20,8 @@ internal static class ConvertCommand
             "Add the adapter to the weights; left out, it is written beside them, in adapter/."
         };
         var dtype = Options.Choice("--dtype", "The type of the weights that are written.", ["f32", "bf16"], "f32");
-        var maxShardSize = Options.Size("--max-shard-size", "Divide the weights among files of at most so many bytes; left out, one file.");
+        var maxShardSize = Options.Size("--max-shard-size", "Divide the weights among files of at most so many bytes; left out, one file.",
+            takesBytes: true);
         var output = new Option<string>("--out") { Description = "The folder to write; it must not exist.", Required = true };
         var command = new Command("convert", "Write a model as a Hugging Face folder.") { model, adapter, merge, dtype, maxShardSize,
             output };

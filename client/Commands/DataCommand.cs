@@ -84,6 +84,7 @@ internal static class DataCommand
                         SkippedAt = report.Skipped.ToDictionary(s => s.Key, s => s.Value.Places),
                         report.Malformed,
                         report.Problems,
+                        report.Notes,
                         Pairs = pairs,
                         DialogueTemplate = dialogue.Name,
                         Tokens = lengths,
@@ -144,11 +145,12 @@ internal static class DataCommand
 
     private static string Spell(PromptEncoder encoder, SupervisedExample example)
     {
-        var text = "";
+        var (text, decoder) = ("", new StreamingDecoder(encoder.Tokenizer));
+        var special = encoder.Tokenizer.SpecialTokens.ToLookup(t => t.Value, t => t.Key);
         for (int start = 0, end; start < example.Tokens.Length; start = end)
         {
             for (end = start; end < example.Tokens.Length && example.Parts[end] == example.Parts[start]; end++) { }
-            var run = encoder.Tokenizer.Decode(example.Tokens[start..end]);
+            var run = string.Concat(example.Tokens[start..end].Select(id => special[id].FirstOrDefault() ?? decoder.Feed(id)));
             text += example.Parts[start] == TokenPart.Response ? $"«{run}»" : run;
         }
         return text;

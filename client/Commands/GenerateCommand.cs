@@ -9,19 +9,22 @@ internal static class GenerateCommand
 {
     public static Command Create()
     {
-        var prompt = new Option<string>("--prompt") { Description = "What the user says.", Required = true };
+        var prompt = new OptionOrArgument("prompt", "What the user says.");
         var (model, sampling) = (new ModelOptions(), new SamplingChoices());
-        var command = new Command("generate", "Answer one prompt.") { prompt };
+        var command = new Command("generate", "Answer one prompt.") { prompt.Argument, prompt.Option };
         model.AddTo(command);
         sampling.AddTo(command);
         command.SetAction(async (parse, cancellation) =>
         {
+            Turn[] turns = [new(Role.User, prompt.Of(parse))];
             var resolved = model.Resolve(parse);
             var settings = sampling.Resolve(parse, resolved.Sampling);
+            if (resolved.CutPrompts([turns], settings.MaxNewTokens).Count > 0)
+                await Console.Error.WriteLineAsync("warning: the prompt is too long for the model and loses its beginning");
             await using var loaded = await model.Open(parse, resolved);
             try
             {
-                await loaded.Answer([new Turn(Role.User, parse.GetValue(prompt)!)], parse.GetValue(sampling.Seed), settings, cancellation);
+                await loaded.Answer(turns, parse.GetValue(sampling.Seed), settings, cancellation);
                 return RunExecutor.Succeeded;
             }
             catch (OperationCanceledException) when (cancellation.IsCancellationRequested)

@@ -57,7 +57,11 @@ internal static class SubmitCommand
             var batch = PreferenceFiles.ReadPrompts(parse.GetValue(prompts)!).ToList();
             var resolved = NamedModel.Resolve(parse.GetValue(model), parse.GetValue(template), parse.GetValue(judgeTemplate));
             resolved.CheckRoles(batch);
-            var submission = new Submission(batch, resolved, sampling.Resolve(parse, resolved.Sampling), parse.GetValue(samples),
+            var settings = sampling.Resolve(parse, resolved.Sampling);
+            if (resolved.CutPrompts(batch, settings.MaxNewTokens) is { Count: > 0 } cut)
+                await Console.Error.WriteLineAsync($"warning: {cut.Count} prompts are too long for the model and lose their beginning: "
+                    + $"index {string.Join(", ", cut.Take(5))}{(cut.Count > 5 ? ", …" : "")}");
+            var submission = new Submission(batch, resolved, settings, parse.GetValue(samples),
                 parse.GetValue(sampling.Seed), prior.Resolve(parse, resolved), file);
             return await Run(submission, batch.Count, file, resolved.Name, called, computing,
                 parse.GetValue(CommandLineProgram.Verbose), cancellation);
@@ -68,8 +72,8 @@ internal static class SubmitCommand
     private static async Task<int> Run(Submission submission, int count, string file, string model, ClusterAddress? cluster,
         DeviceChoice device, bool verbose, CancellationToken cancellation)
     {
-        var results = submission.ReadDone().ToList();
-        var before = results.Count;
+        var before = submission.StreamDone().Count();
+        var done = before;
         if (before > 0)
             Console.WriteLine($"{file} holds {before} of {count} results already");
         if (before < count)
@@ -81,28 +85,35 @@ internal static class SubmitCommand
             var said = TimeSpan.Zero;
             try
             {
-                await submission.Run(session.Grains, before, result =>
+                await submission.Run(session.Grains, before, _ =>
                 {
-                    results.Add(result);
+                    done++;
                     if (clock.Elapsed - said < LinePeriod)
                         return;
                     said = clock.Elapsed;
-                    Console.WriteLine($"{clock.Elapsed.TotalSeconds,6:0} s  {results.Count}/{count} prompts  "
-                        + $"{(results.Count - before) / clock.Elapsed.TotalSeconds:0.0} prompts/s");
+                    Console.WriteLine($"{clock.Elapsed.TotalSeconds,6:0} s  {done}/{count} prompts  "
+                        + $"{(done - before) / clock.Elapsed.TotalSeconds:0.0} prompts/s");
                 }, cancellation);
             }
             catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
             {
-                Console.WriteLine($"stopped: {results.Count} of {count} results are in {file}; the same command goes on from there");
+                Console.WriteLine($"stopped: {done} of {count} results are in {file}; the same command goes on from there");
                 return RunExecutor.Cancelled;
             }
             Console.WriteLine($"{count - before} prompts in {clock.Elapsed.TotalSeconds:0.0} s");
         }
-        var health = JudgeHealth.Of(results.SelectMany(r => r.Matches.Select(m => m.Verdict)));
+        // From the file, a line at a time: it may be larger than memory.
+        var (winners, all, matches) = (0.0, 0.0, 0L);
+        var health = JudgeHealth.Of(submission.StreamDone().SelectMany(result =>
+        {
+            winners += result.Completions[result.Winner].Tokens;
+            all += result.Completions.Average(c => c.Tokens);
+            matches += result.Matches.Count;
+            return result.Matches.Select(m => m.Verdict);
+        }));
         Console.WriteLine($"{count} answers by tournament in {file}");
-        Console.WriteLine($"mean length: {results.Average(r => r.Completions[r.Winner].Tokens):0.0} tokens of winners, "
-            + $"{results.Average(r => r.Completions.Average(c => c.Tokens)):0.0} of all completions");
-        var identical = results.Sum(r => r.Matches.Count) - health.Judged;
+        Console.WriteLine($"mean length: {winners / count:0.0} tokens of winners, {all / count:0.0} of all completions");
+        var identical = matches - health.Judged;
         Console.WriteLine($"judge: {health.Judged} matches judged, {identical} between identical completions"
             + (health.Judged == 0 ? ""
             : $"; swap consistency {health.SwapConsistency:0.000}, position bias {health.PositionBias:+0.000;-0.000;0.000}, ties "

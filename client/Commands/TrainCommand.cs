@@ -9,12 +9,7 @@ internal static class TrainCommand
 {
     public static Command Create()
     {
-        var recipe = new Option<string>("--recipe")
-        {
-            Description =
-            "The recipe file, or the name of one that comes with the program (recipes list).",
-            Required = true
-        };
+        var recipe = new OptionOrArgument("recipe", "The recipe file, or the name of one that comes with the program (recipes list).");
         var model = new Option<string?>("--model")
         {
             Description =
@@ -35,18 +30,20 @@ internal static class TrainCommand
             Description = "Hand the run to the cluster, say how it is followed, and end."
         };
         var device = new DeviceOptions();
-        var command = new Command("train", "Run a recipe.") { recipe, model, data, columns, settings, output, detach };
+        var command = new Command("train", "Run a recipe.") { recipe.Argument, recipe.Option, model, data, columns, settings, output,
+            detach };
         cluster.AddTo(command);
         device.AddTo(command);
         command.SetAction((parse, cancellation) =>
         {
+            var named = recipe.Of(parse);
             _ = OutputPlace.Folder(parse.GetValue(output) ?? RunNames.Root);
             RunNames.CheckNew(parse.GetValue(output));
             var called = cluster.Resolve(parse);
             if (called is null && parse.GetValue(detach))
                 throw new UserError("--detach hands the run to a cluster: name one by --cluster; without one this process executes it");
             var computing = device.Resolve(parse, called);
-            var (resolved, _) = RunRecipe.Load(parse.GetValue(recipe)!, parse.GetValue(model), parse.GetValue(data) ?? [], [],
+            var (resolved, _) = RunRecipe.Load(named, parse.GetValue(model), parse.GetValue(data) ?? [], [],
                 CommonOptions.SettingsWith(parse.GetValue(settings), parse.GetValue(columns)));
             return RunExecutor.Execute(resolved, RunNames.New(parse.GetValue(output), resolved.Name), called, computing,
                 parse.GetValue(CommandLineProgram.Verbose), cancellation, parse.GetValue(detach));

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Invocation;
+using System.CommandLine.Parsing;
 
 namespace SelfJudge.CommandLine;
 
@@ -35,7 +36,9 @@ public static class CommandLineProgram
         if (parse.Action is ParseErrorAction && (parse.UnmatchedTokens.Count > 0 || parse.CommandResult.Command.Subcommands.Count == 0))
         {
             await Console.Error.WriteLineAsync(parse.UnmatchedTokens.Count > 0
-                ? Unknown(parse.UnmatchedTokens[0], parse.CommandResult.Command) : parse.Errors[0].Message);
+                ? Unknown(Mistyped(parse) ?? parse.UnmatchedTokens[0], parse.CommandResult.Command,
+                    parse.CommandResult.Command.Options.FirstOrDefault(o => o.Required && parse.GetResult(o) is not { Implicit: false }))
+                : parse.Errors[0].Message);
             return Failed;
         }
         using var termination = parse.Action is AsynchronousCommandLineAction ? new Termination() : null;
@@ -60,7 +63,9 @@ public static class CommandLineProgram
         }
     }
 
-    internal static string Unknown(string word, Command command)
+    /// <summary>What is said of a word that a command does not take.</summary>
+    /// <param name="missing">A required option that was not given.</param>
+    public static string Unknown(string word, Command command, Option? missing = null)
     {
         var path = command.Name;
         for (var parent = command.Parents.OfType<Command>().FirstOrDefault(); parent is not null; parent = parent.Parents.OfType<Command>()
@@ -72,8 +77,14 @@ public static class CommandLineProgram
             : command.Subcommands.Count > 0
                 ? $"{word} is no command of '{path}': known are "
                 + $"{string.Join(", ", command.Subcommands.Where(c => !c.Hidden).Select(c => c.Name))}"
+            : missing is not null && command.Arguments.Count == 0
+                ? $"'{path}' needs {missing.Name}: if {word} is meant for it, write {missing.Name} {word}"
             : $"{word} is more than '{path}' takes: put a text with spaces between quotes, or see '{path} --help'";
     }
+
+    // An unknown option is taken for an argument where the command has room for one, and only its value is left over.
+    private static string? Mistyped(ParseResult parse) => parse.CommandResult.Children.OfType<ArgumentResult>().SelectMany(a => a.Tokens)
+        .Select(token => token.Value).FirstOrDefault(word => word.StartsWith("--", StringComparison.Ordinal));
 
     private static string Describe(RootCommand root, Exception e, Func<Exception, string?> explain, bool isVerbose)
     {

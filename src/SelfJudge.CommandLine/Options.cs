@@ -43,8 +43,10 @@ public static class Options
         var option = new Option<string?>(name) { Description = $"{meaning} One of {string.Join(", ", known)}." };
         if (byDefault is not null)
             option.DefaultValueFactory = _ => byDefault;
+        string? Known(string value) => known.FirstOrDefault(k => k.Equals(value, StringComparison.OrdinalIgnoreCase));
+        option.CustomParser = result => Known(result.Tokens[0].Value);
         option.Validators.Add(result => Refuse(result, value =>
-            known.Contains(value) ? null : $"known are {string.Join(", ", known.SkipLast(1))} and {known[^1]}"));
+            Known(value) is not null ? null : $"known are {string.Join(", ", known.SkipLast(1))} and {known[^1]}"));
         option.CompletionSources.Add([.. known]);
         return option;
     }
@@ -53,7 +55,8 @@ public static class Options
     public static IReadOnlyList<string> NamesOf<T>() where T : struct, Enum => [.. Enum.GetNames<T>().Select(n => n.ToLowerInvariant())];
 
     /// <summary>A size in bytes, such as 80GB; GB is 10⁹ bytes, GiB 2³⁰.</summary>
-    public static Option<long?> Size(string name, string meaning) =>
+    /// <param name="takesBytes">Whether a number without a unit is taken, as bytes.</param>
+    public static Option<long?> Size(string name, string meaning, bool takesBytes = false) =>
         new(name)
         {
             Description = $"{meaning} A size such as 80GB, 500MB or 24GiB.",
@@ -61,6 +64,8 @@ public static class Options
             {
                 if (ParseSize(result.Tokens[0].Value) is { } bytes)
                     return bytes;
+                if (takesBytes && long.TryParse(result.Tokens[0].Value, CultureInfo.InvariantCulture, out var bare) && bare > 0)
+                    return bare;
                 result.AddError($"{name} {Shown(result.Tokens[0].Value)}: write a size such as 80GB or 24GiB");
                 return null;
             },

@@ -12,7 +12,7 @@ namespace SelfJudge.Hosting;
 /// </summary>
 internal static class HealthEndpoint
 {
-    public static void MapHealth(this WebApplication app) => app.MapGet("/health", (HttpContext context,
+    public static void MapHealth(this WebApplication app) => app.MapMethods("/health", ["GET", "HEAD"], (HttpContext context,
         TimeProvider time) =>
     {
         var status = app.Services.GetService<IModelHost>()?.Status;

@@ -1,4 +1,5 @@
 using SelfJudge.Answering;
+using SelfJudge.Preferences.Data;
 using SelfJudge.Preferences.Templates;
 
 namespace SelfJudge.Client.Tests;
@@ -6,6 +7,14 @@ namespace SelfJudge.Client.Tests;
 public sealed class ComparedPolicyTests
 {
     private static IReadOnlyList<Turn> Prompt(string text) => [new Turn(Role.User, text)];
+
+    [Fact]
+    public void Doubled_prompts_and_those_of_one_side_alone_are_named()
+    {
+        static GivenAnswer Row(string prompt) => new([new Turn(Role.User, prompt)], "x", null);
+        Assert.Equal(["f: prompts that stand more than once (1): 'a'", "f: prompts that the other side lacks, left out (1): 'b'"],
+            new ComparedPolicy("f", null, [Row("a"), Row("a"), Row("b")]).Warnings([Row("a").Prompt], isSelection: false));
+    }
 
     [Fact]
     public void A_files_answers_go_to_their_prompts_and_rows_of_one_prompt_in_turn()

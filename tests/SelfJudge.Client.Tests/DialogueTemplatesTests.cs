@@ -10,6 +10,15 @@ public sealed class DialogueTemplatesTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
+    public void A_recipe_beside_a_model_says_nothing_of_its_template()
+    {
+        File.WriteAllText(_folder.In("recipe.yaml"), "soup: leek");
+        var own = Path.Combine(Folder("adapter"), "chat_template.jinja");
+        File.WriteAllText(own, "own");
+        Assert.Equal(own, DialogueTemplates.Of(Folder("adapter"), "--template", Folder("model")));
+    }
+
+    [Fact]
     public void An_adapter_that_was_trained_by_another_template_than_its_base_models_is_asked_by_that()
     {
         string adapter = Folder("adapter"), model = Folder("model");

@@ -1,6 +1,5 @@
 using System.Text;
 using SelfJudge.Answering;
-using SelfJudge.Client;
 using SelfJudge.Preferences.Data;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Runs.Judging;

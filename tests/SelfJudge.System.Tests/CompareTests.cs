@@ -15,6 +15,32 @@ public sealed class CompareTests(UninterruptedRun uninterrupted) : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
+    public async Task An_endpoint_with_habits_of_its_own_judges_all_pairs_but_the_one_that_it_refuses()
+    {
+        await using var server = await ChatServer.Start(r =>
+            r.Body["max_tokens"] is null ? (422, "unknown key max_completion_tokens")
+            : r.Body["temperature"] is not null ? (400, "temperature must be 1")
+            : r.A == "rude" || r.B == "rude" ? (400, "content_filter")
+            : (200, $"<think>B, or not?</think>\n{(r.A.Length > r.B.Length ? "A" : "B")}"), finish: "eos");
+        var ended = await _folder.Client(Files(server, ["longer", "rude", "longer"], ["x", "y", ""]));
+        Assert.Matches(@"3 prompts +2 +0 +0 +1 ", ended.Output);
+        Assert.Contains("no verdict on 1 pairs: the endpoint refused the pair", ended.Output);
+        Assert.Contains("empty prompts or answers (1)", ended.Errors);
+        Assert.Contains("1 of 3 pairs have no verdict, more than 5 %", ended.Errors);
+    }
+
+    [Theory]
+    [InlineData("2", 0, "has reached its quota: waiting 2 s")]
+    [InlineData("172800", 1, "takes no more requests (429) for 48 hours")]
+    public async Task A_short_quota_is_waited_for_and_one_of_days_is_not(string seconds, int code, string message)
+    {
+        await using var server = await ChatServer.Start(r => r.Number == 1 ? (429, "quota") : (200, "A"), retryAfter: seconds);
+        var ended = await _folder.Client(Files(server, ["x"], ["y"]));
+        Assert.Contains(message, ended.Errors);
+        Assert.Equal(code, ended.ExitCode);
+    }
+
+    [Fact]
     public async Task Files_of_answers_are_compared_by_an_endpoint_in_both_orders_and_gone_on_with()
     {
         await using var server = await ChatServer.PreferringLonger();

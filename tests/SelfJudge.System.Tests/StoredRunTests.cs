@@ -10,18 +10,55 @@ public sealed class StoredRunTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
+    // Format 0 was computed by other kernels, and with another number of workers than two, gradients are added in another order.
+    [Theory]
+    [InlineData("format-0", 1e-4)]
+    [InlineData("format-1", 1e-6)]
+    public async Task A_run_that_a_released_version_began_ends_with_the_losses_of_that_version(string format, double tolerance)
+    {
+        var begun = TestData.Path($"stored/{format}/begun");
+        foreach (var file in Directory.GetFiles(begun, "*", SearchOption.AllDirectories))
+        {
+            var copy = _folder[$"run/{Path.GetRelativePath(begun, file)}"];
+            Directory.CreateDirectory(Path.GetDirectoryName(copy)!);
+            File.Copy(file, copy);
+        }
+        await Succeed("resume", "run");
+        Assert.Equal(Losses(TestData.Path($"stored/{format}/metrics.jsonl")), Losses(_folder["run/metrics.jsonl"]),
+            (expected, actual) => Math.Abs(expected - actual) < (Environment.ProcessorCount == 2 ? tolerance : 1e-3));
+        Assert.Equal(File.ReadAllText(Path.Combine(begun, "recipe.yaml")), File.ReadAllText(_folder["run/recipe.yaml"]));
+        if (format != "format-0")
+            return;
+        // No step before the checkpoint was made again: their times are the old ones.
+        static IEnumerable<double> Times(string file) =>
+            File.ReadLines(file).Take(17).Select(line => JsonElement.Parse(line).GetProperty("step_time").GetDouble());
+        Assert.Equal(Times(Path.Combine(begun, "metrics.jsonl")), Times(_folder["run/metrics.jsonl"]));
+        // That version took such names, and left an adapter that was trained on in final/.
+        Directory.Move(_folder["run/adapter"], _folder["run/final"]);
+        File.WriteAllText(_folder["run/recipe.yaml"],
+            File.ReadAllText(_folder["run/recipe.yaml"]).Replace("name: stored", "name: a/b", StringComparison.Ordinal));
+        await Succeed("show", "run");
+        await Succeed("generate", "what is hot ?", "--model", "run");
+        await Succeed("convert", "--model", "run", "--merge", "--dtype", "BF16", "--max-shard-size", "9000", "--out", "merged");
+        Assert.True(File.Exists(_folder["merged/model.safetensors.index.json"]));
+    }
+
     [Fact]
-    public async Task A_run_that_a_released_version_began_ends_with_the_losses_of_that_version()
+    public async Task A_recipe_as_the_first_release_wrote_it_trains_beside_its_log()
     {
         Directory.CreateDirectory(_folder["run"]);
-        foreach (var file in Directory.GetFiles(TestData.Path("stored/format-1/begun")))
-            File.Copy(file, _folder[$"run/{Path.GetFileName(file)}"]);
-        var ended = await _folder.Client("resume", "run");
+        _folder.Write("run/log.txt", "mine");
+        var ended = await Succeed("train", TestData.Path("stored/format-0/begun/recipe.yaml"), "--set", "stages.SFT.schedule=Cosine",
+            "--out", "run");
+        Assert.Contains("left aside, since the stage's method has no use for it: stages[0].", ended.Errors);
+        Assert.Equal("mine\n", File.ReadAllText(_folder["run/log.txt"]));
+    }
+
+    private async Task<Ended> Succeed(params string[] command)
+    {
+        var ended = await _folder.Client(command);
         Assert.True(ended.ExitCode == 0, $"{ended}");
-        // With another number of workers than two, gradients are added in another order.
-        Assert.Equal(Losses(TestData.Path("stored/format-1/metrics.jsonl")), Losses(_folder["run/metrics.jsonl"]),
-            (expected, actual) => Math.Abs(expected - actual) < (Environment.ProcessorCount == 2 ? 1e-6 : 1e-3));
-        Assert.Equal(File.ReadAllText(TestData.Path("stored/format-1/begun/recipe.yaml")), File.ReadAllText(_folder["run/recipe.yaml"]));
+        return ended;
     }
 
     private static List<double> Losses(string file)

@@ -3,7 +3,6 @@ using System.Text;
 using System.Text.Json;
 using SelfJudge.Abstractions;
 using SelfJudge.Answering.Models;
-using SelfJudge.Modeling.Checkpoints;
 using SelfJudge.Preferences.Judging;
 using SelfJudge.Preferences.Randomness;
 using SelfJudge.Preferences.Sampling;
@@ -29,13 +28,7 @@ internal sealed class Answerer(SubmittedModel model, SamplingOptions sampling, i
         JudgeTemplate.IsFile(judgeTemplate) ? File.ReadAllText(judgeTemplate) : judgeTemplate;
 
     /// <summary>The places of the prompts that are too long, and lose their beginning.</summary>
-    public IReadOnlyList<int> CutPrompts(IEnumerable<IReadOnlyList<Turn>> prompts)
-    {
-        if (model.Chain[0].Folder is not { } folder)
-            return [];
-        var encoder = ModelFolder.ReadEncoder(folder, model.Chain[^1].DialogueTemplate, model.Chain[^1].MaxLength);
-        return [.. prompts.Index().Where(p => encoder.IsCut(p.Item, sampling.MaxNewTokens)).Select(p => p.Index)];
-    }
+    public IReadOnlyList<int> CutPrompts(IEnumerable<IReadOnlyList<Turn>> prompts) => model.CutPrompts(prompts, sampling.MaxNewTokens);
 
     /// <summary>The hosts that answer, not opened yet.</summary>
     public HostPool Hosts(IGrainFactory grains) =>

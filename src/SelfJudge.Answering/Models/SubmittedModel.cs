@@ -45,4 +45,13 @@ internal sealed record SubmittedModel(string Name, IReadOnlyList<ModelReference>
         static IReadOnlyList<ModelReference> Whole(IReadOnlyList<ModelReference> chain) => chain.All(m => m.MaxLength is null) ? chain
             : [.. chain.Select(m => m with { Id = $"{m.Id}+", BaseId = m.BaseId is null ? null : $"{m.BaseId}+", MaxLength = null })];
     }
+
+    /// <summary>The places of the prompts that are too long, and lose their beginning.</summary>
+    public IReadOnlyList<int> CutPrompts(IEnumerable<IReadOnlyList<Turn>> prompts, int newTokens)
+    {
+        if (Chain[0].Folder is not { } folder)
+            return [];
+        var encoder = ModelFolder.ReadEncoder(folder, Chain[^1].DialogueTemplate, Chain[^1].MaxLength);
+        return [.. prompts.Index().Where(p => encoder.IsCut(p.Item, newTokens)).Select(p => p.Index)];
+    }
 }

@@ -116,7 +116,7 @@ public static class AdapterFolder
             throw new InvalidDataException($"bias {json["bias"]} is not supported");
         // Initialisations that change the base weights leave an adapter that does not fit the base as it was.
         if (json["init_lora_weights"] is JsonValue init && init.TryGetValue<string>(out var way)
-            && way is not ("gaussian" or "orthogonal" or "eva"))
+            && way is not ("gaussian" or "orthogonal" or "eva" or "mica"))
             throw new InvalidDataException($"init_lora_weights {way} is not supported: it changes the base weights");
         // Whatever else is switched on would change the result in a way that is not known here.
         var scalarHead = json.Text("task_type") == "SEQ_CLS" && json["modules_to_save"] is JsonArray saved && saved.Count > 0

@@ -1,5 +1,7 @@
 using System.Numerics.Tensors;
+using System.Runtime.InteropServices;
 using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
 using SelfJudge.Modeling.Decoders;
 using SelfJudge.Modeling.Files;
 
@@ -9,7 +11,7 @@ namespace SelfJudge.Modeling.Checkpoints;
 /// The tensors of a checkpoint, memory-mapped: of one safetensors file, or of the shards that an index names. What they
 /// are is checked from the headers, before anything is allocated for them.
 /// </summary>
-internal sealed class CheckpointTensors : IDisposable
+internal sealed partial class CheckpointTensors : IDisposable
 {
     private const string WeightsFile = "model.safetensors";
     private const string IndexFile = "model.safetensors.index.json";
@@ -33,6 +35,7 @@ internal sealed class CheckpointTensors : IDisposable
     private readonly string _origin;
     private readonly List<SafeTensorsReader> _files = [];
     private readonly Dictionary<string, SafeTensorsReader> _fileOf = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, string> _storedAs = new(StringComparer.Ordinal);
 
     private CheckpointTensors(string origin) => _origin = origin;
 
@@ -50,7 +53,8 @@ internal sealed class CheckpointTensors : IDisposable
             throw new InvalidDataException($"{folder} holds neither {WeightsFile} nor {IndexFile}; "
                 + (found.Count == 0 ? "other weight formats are not supported"
                     : $"found {string.Join(", ", found)}, but other weight formats are not supported: "
-                        + "save the model with safe_serialization=True"));
+                        + (found.TrueForAll(f => f.EndsWith(".gguf", StringComparison.Ordinal))
+                            ? "take the model's Hugging Face folder with safetensors" : "save the model with safe_serialization=True")));
         }
         var map = JsonFile.Read(index, json => (json["weight_map"] as JsonObject ?? throw new InvalidDataException("weight_map is missing"))
             .Select(p => (Tensor: p.Key, Shard: p.Value is JsonValue v && v.TryGetValue<string>(out var name) ? name
@@ -68,8 +72,8 @@ internal sealed class CheckpointTensors : IDisposable
                     : throw new InvalidDataException($"{index} names the shard {shard.Key}, which is not there");
                 tensors._files.Add(reader);
                 foreach (var (name, _) in shard)
-                    tensors._fileOf[name] = reader.Tensors.ContainsKey(name) ? reader
-                        : throw new InvalidDataException($"{path}: the tensor {name} is missing, though {IndexFile} places it there");
+                    tensors.Add(name, reader.Tensors.ContainsKey(name) ? reader
+                        : throw new InvalidDataException($"{path}: the tensor {name} is missing, though {IndexFile} places it there"));
             }
             return tensors;
         }
@@ -87,7 +91,7 @@ internal sealed class CheckpointTensors : IDisposable
         var reader = new SafeTensorsReader(path);
         tensors._files.Add(reader);
         foreach (var name in reader.Tensors.Keys)
-            tensors._fileOf[name] = reader;
+            tensors.Add(name, reader);
         return tensors;
     }
 
@@ -105,7 +109,7 @@ internal sealed class CheckpointTensors : IDisposable
         {
             if (!_fileOf.TryGetValue(parameter.Name, out var file))
                 throw new InvalidDataException($"{_origin}: the tensor {parameter.Name} is missing");
-            var entry = file.Tensors[parameter.Name];
+            var entry = file.Tensors[_storedAs[parameter.Name]];
             if (!entry.Shape.SequenceEqual(parameter.Shape))
                 throw new InvalidDataException(
                     $"{file.Path}: tensor {parameter.Name} has the shape [{string.Join(", ", entry.Shape)}], the configuration asks for "
@@ -136,7 +140,7 @@ internal sealed class CheckpointTensors : IDisposable
     public void Read(string name, long first, Span<float> target)
     {
         var file = _fileOf[name];
-        file.ReadFloats(name, first, target);
+        file.ReadFloats(_storedAs[name], first, target);
         // The largest magnitude is NaN or infinite exactly where an element is.
         if (target.Length == 0 || float.IsFinite(TensorPrimitives.MaxMagnitude<float>(target)))
             return;
@@ -147,6 +151,36 @@ internal sealed class CheckpointTensors : IDisposable
     }
 
     public void Dispose() => _files.ForEach(f => f.Dispose());
+
+    /// <summary>Whether two tensors are both there, of one shape, and hold different weights.</summary>
+    public bool Differ(string first, string second)
+    {
+        TensorEntry? Entry(string name) => _fileOf.GetValueOrDefault(name)?.Tensors[_storedAs[name]];
+        if (Entry(first) is not { } a || Entry(second) is not { } b || !a.Shape.SequenceEqual(b.Shape))
+            return false;
+        float[] left = new float[Math.Min(TransferBlock, a.Elements)], right = new float[left.Length];
+        for (long at = 0; at < a.Elements; at += left.Length)
+        {
+            var count = (int)Math.Min(left.Length, a.Elements - at);
+            Read(first, at, left.AsSpan(0, count));
+            Read(second, at, right.AsSpan(0, count));
+            if (!MemoryMarshal.AsBytes(left.AsSpan()).SequenceEqual(MemoryMarshal.AsBytes(right.AsSpan())))
+                return true;
+        }
+        return false;
+    }
+
+    // Of two that would have one name, the one that is wrapped keeps its own, and is then refused as unknown.
+    private void Add(string stored, SafeTensorsReader file)
+    {
+        var plain = Wrappers().Replace(stored, "");
+        var name = _fileOf.ContainsKey(plain) || file.Tensors.ContainsKey(plain) ? stored : plain;
+        (_fileOf[name], _storedAs[name]) = (file, stored);
+    }
+
+    // What torch.compile, DistributedDataParallel, FSDP and PEFT's named adapters add to the names of a state dict.
+    [GeneratedRegex(@"(?<=^|\.)(_orig_mod|module|_fsdp_wrapped_module|_checkpoint_wrapped_module)\.|(?<=\.lora_[AB]\.)\w+\.")]
+    private static partial Regex Wrappers();
 
     private static bool IsOtherFormat(string file) =>
         Path.GetExtension(file) is ".bin" or ".gguf" or ".ggml" or ".pth" or ".pt" or ".h5" or ".msgpack" or ".onnx" or ".safetensors";

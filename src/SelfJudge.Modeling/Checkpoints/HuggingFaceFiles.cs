@@ -28,6 +28,9 @@ internal static class HuggingFaceFiles
         var settings = File.Exists(Path.Combine(folder, Config)) ? JsonFile.Read(Path.Combine(folder, Config), json => json) : null;
         if (settings is null || isMade)
             Write(folder, Config, settings = Completed(folder, settings ?? [], config));
+        else if (File.Exists(Path.Combine(folder, Json)) && $"{settings["tokenizer_class"]}" is "GPT2Tokenizer" or "GPT2TokenizerFast")
+            // transformers 5 builds this class anew, without steps that the file has, such as the split of digits.
+            Write(folder, Config, Completed(folder, settings, config));
         if (!File.Exists(Path.Combine(folder, Map)))
             Write(folder, Map, new JsonObject(Named.Where(n => settings[n] is not null)
                 .Select(n => KeyValuePair.Create(n, settings[n]!.DeepClone() is JsonObject token ? token["content"]?.DeepClone()

@@ -87,6 +87,8 @@ public static class ModelConversion
     {
         var json = JsonFile.Read(Path.Combine(model, "config.json"), j => j);
         json["architectures"] ??= new JsonArray(ModelConfigFile.ClassOf(config));
+        if (json.ContainsKey("tie_word_embeddings"))
+            json["tie_word_embeddings"] = config.TieWordEmbeddings;
         json[json.ContainsKey("dtype") ? "dtype" : "torch_dtype"] = bf16 ? "bfloat16" : "float32";
         File.WriteAllText(Path.Combine(folder, "config.json"), json.ToJsonString(Indented));
         var generation = Path.Combine(model, "generation_config.json");

@@ -26,6 +26,8 @@ public static class ModelFolder
                 + (Directory.Exists(folder) && Directory.EnumerateFiles(folder, "*.gguf").Any()
                     ? ", and GGUF files are not supported: use the model's Hugging Face folder with safetensors" : ""));
         var config = JsonFile.Read(path, ModelConfigFile.Parse);
+        if (config.TieWordEmbeddings && HasOwnHead(folder))
+            config = config with { TieWordEmbeddings = false };
         // Chat models often name a further end token, that of a turn, only here.
         var generation = Path.Combine(folder, GenerationFile);
         return File.Exists(generation)
@@ -203,4 +205,19 @@ public static class ModelFolder
             FolderSeal.Write(temporary);
             HuggingFaceFiles.AddCard(temporary, config, origin);
         });
+
+    // As in transformers 5, a head that differs from the embeddings is used, though the configuration ties them.
+    private static bool HasOwnHead(string folder)
+    {
+        try
+        {
+            using var tensors = CheckpointTensors.OfModel(folder);
+            return tensors.Differ(TensorNames.Head, TensorNames.Embedding);
+        }
+        catch (InvalidDataException)
+        {
+            // A configuration alone is enough to plan with; whoever reads the weights is told what is wrong with them.
+            return false;
+        }
+    }
 }

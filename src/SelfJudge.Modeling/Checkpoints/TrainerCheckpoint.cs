@@ -34,7 +34,7 @@ public sealed class CheckpointException(string message) : IOException(message);
 
 /// <summary>
 /// The checkpoints of a run, each one file <c>step-N.safetensors</c> (<see cref="CheckpointFile"/>), which exists whole or
-/// not at all.
+/// not at all. Those of a run of format 0 are read too (<see cref="CheckpointFolder"/>), and stay.
 /// </summary>
 public sealed class CheckpointStore(string folder, int keep)
 {
@@ -82,7 +82,7 @@ public sealed class CheckpointStore(string folder, int keep)
         }
         while (!TryWrite(PathOf(state.RunStep), file => CheckpointFile.Write(file, state, snapshot)));
         foreach (var (step, path) in Steps().SkipLast(keep))
-            if (step < state.RunStep && step != selected)
+            if (step < state.RunStep && step != selected && File.Exists(path))
                 File.Delete(path);
     }
 
@@ -99,20 +99,16 @@ public sealed class CheckpointStore(string folder, int keep)
     /// The newest checkpoint that is whole, or null if there is none. <paramref name="warn"/> is told of each newer one
     /// that is not.
     /// </summary>
-    /// <exception cref="CheckpointException">There are checkpoints, and all are damaged; or an earlier version of this program wrote
-    /// them.</exception>
+    /// <exception cref="CheckpointException">There are checkpoints, and all are damaged.</exception>
     public (CheckpointState State, Func<TrainingSnapshot> Load)? Newest(Action<string> warn)
     {
-        if (Directory.Exists(folder) && Directory.EnumerateDirectories(folder, $"{Prefix}*").FirstOrDefault() is { } earlier)
-            throw new CheckpointException(
-                $"{earlier} is a checkpoint of an earlier version of this program, which wrote folders: go on with the run by that "
-                + $"version, or delete {folder}, and its stage begins anew");
         var damaged = new List<string>();
         foreach (var (_, path) in Steps().Reverse())
             try
             {
-                var state = CheckpointFile.ReadState(path);
-                return (state, () => CheckpointFile.ReadSnapshot(path, state));
+                var isFolder = Directory.Exists(path);
+                var state = isFolder ? CheckpointFolder.ReadState(path) : CheckpointFile.ReadState(path);
+                return (state, () => isFolder ? CheckpointFolder.ReadSnapshot(path, state) : CheckpointFile.ReadSnapshot(path, state));
             }
             catch (CheckpointException e)
             {
@@ -152,7 +148,7 @@ public sealed class CheckpointStore(string folder, int keep)
     private string PathOf(long runStep) => Path.Combine(folder, $"{Prefix}{runStep}{Extension}");
 
     private (long Step, string Path)[] Steps() => !Directory.Exists(folder) ? [] :
-        [.. Directory.GetFiles(folder, $"{Prefix}*{Extension}")
+        [.. Directory.GetFiles(folder, $"{Prefix}*{Extension}").Concat(Directory.GetDirectories(folder, $"{Prefix}*"))
             .Select(p =>
             (Step: long.TryParse(Path.GetFileNameWithoutExtension(p)[Prefix.Length..], NumberStyles.None, CultureInfo.InvariantCulture,
             out var step) ? step : -1, p)).Where(s => s.Step >= 0).OrderBy(s => s.Step)];

@@ -4,7 +4,6 @@ using SelfJudge.Modeling.Decoders;
 using SelfJudge.Modeling.Kernels;
 using SelfJudge.Modeling.Learning;
 using SelfJudge.Modeling.Native;
-using SelfJudge.Modeling.Planning;
 using SelfJudge.Modeling.Sampling;
 using SelfJudge.Modeling.Tensors;
 using SelfJudge.Modeling.Tokenizers;
@@ -24,7 +23,7 @@ internal sealed class ModelStore(ModelHostOptions options, HostDevice device, Ti
 
     // Half of what is free: the rest is for activations and for other programs. A GPU's allocator refuses by itself what does not fit.
     private readonly CacheBudget _cacheBudget =
-        new(() => options.KeyValueCacheBytes ?? (device.IsCpu ? ProcessMemory.Available / 2 : null) ?? long.MaxValue, device.Workers);
+        new(() => options.KeyValueCacheBytes ?? (device.IsCpu ? SystemMemory.Available / 2 : null) ?? long.MaxValue, device.Workers);
 
     // Models whose matrices are packed for generation. Weights change by exclusive work alone, before which they are given back.
     private readonly List<HostedModel> _packed = [];

@@ -59,6 +59,12 @@ public static class ExampleBuilder
         return new PreferencePair(prompt, Fit(chosen), Fit(rejected));
     }
 
+    /// <summary>Whether <see cref="Pair"/> cuts off all in which the two responses differ.</summary>
+    public static bool IsSameOnceCut(PromptEncoder encoder, PreferenceExample example) =>
+        // A response keeps half of the model's tokens, and a character takes three at most: most pairs need not be tokenized.
+        example.Chosen.AsSpan().CommonPrefixLength(example.Rejected) >= encoder.MaxLength / 8
+        && Pair(encoder, example) is var pair && pair.Chosen.AsSpan().SequenceEqual(pair.Rejected);
+
     /// <summary>A prompt and its response as the policy sampled it, to be learned as it stands.</summary>
     public static SupervisedExample Sampled(int[] prompt, int[] response) =>
         new([.. prompt, .. response], [.. Enumerable.Repeat(TokenPart.Context, prompt.Length),

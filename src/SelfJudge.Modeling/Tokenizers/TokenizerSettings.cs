@@ -1,5 +1,6 @@
 using System.Text.Json;
 using SelfJudge.Modeling.Files;
+using SelfJudge.Preferences.Templates;
 
 namespace SelfJudge.Modeling.Tokenizers;
 
@@ -92,7 +93,7 @@ internal sealed record TokenizerSettings
         var jinja = Path.Combine(folder, "chat_template.jinja");
         if (File.Exists(jinja) && new FileInfo(jinja).Length is > MaxTemplateBytes and var length)
             throw new InvalidDataException($"{jinja} has {length:N0} bytes: no template is that large");
-        return File.Exists(jinja) ? settings with { ChatTemplate = (File.ReadAllText(jinja), "chat_template.jinja") } : settings;
+        return File.Exists(jinja) ? settings with { ChatTemplate = (JinjaTemplate.ReadSource(jinja), "chat_template.jinja") } : settings;
     }
 
     /// <summary>The id of the end token that a tokenizer's file names; null where none does.</summary>

@@ -1,4 +1,3 @@
-
 namespace SelfJudge.Preferences.Data;
 
 /// <summary>Rows left out for one reason.</summary>
@@ -18,6 +17,7 @@ public sealed class DataReport
 
     private readonly SortedDictionary<string, (int Count, List<string> Places)> _skipped = new(StringComparer.Ordinal);
     private readonly List<(string Place, string Problem)> _problems = [];
+    private readonly OrderedDictionary<string, string> _notes = [];
 
     public int Read { get; private set; }
     public int Kept { get; private set; }
@@ -31,6 +31,15 @@ public sealed class DataReport
 
     /// <summary>Why rows are malformed, as file:line: why; the first of them, and of one reason not more than five.</summary>
     public IReadOnlyList<string> Problems => [.. _problems.Select(p => $"{p.Place}: {p.Problem}")];
+
+    /// <summary>What was read otherwise than it stands, or not at all: each once, with where it was first met.</summary>
+    public IReadOnlyList<string> Notes => [.. _notes.Select(n => $"{n.Value}: {n.Key}")];
+
+    internal void Note(string what, string place)
+    {
+        if (_notes.Count < ProblemsKept)
+            _notes.TryAdd(what, place);
+    }
 
     internal void Keep() => (Read, Kept) = (Read + 1, Kept + 1);
 

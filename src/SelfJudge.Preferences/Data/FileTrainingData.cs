@@ -60,7 +60,8 @@ public sealed class FileTrainingData : TrainingData
         _heldOutByPrinciple = ByPrinciple(withheld);
         HeldOutPrompts = PromptsAt(withheld);
         _prompts = recipe.Prompts is null ? PromptsAt(overall)
-            : Training(PreferenceFiles.StreamPrompts(recipe.Prompts, new DataReport(), recipe.MaxMalformed), heldOut, recipe.Prompts);
+            : Training(PreferenceFiles.StreamPrompts(recipe.Prompts, new DataReport(), recipe.MaxMalformed, revision), heldOut,
+                recipe.Prompts);
     }
 
     /// <summary>What became of the rows of pairs.</summary>

@@ -26,7 +26,8 @@ internal sealed class GatheredRows
 
     public void Add(RowLayout layout, SourceRow row)
     {
-        var key = XxHash128.HashToUInt128(MemoryMarshal.AsBytes(row.Value!.Value.Value(layout.Together!)!.Value.GetRawText().AsSpan()));
+        var common = layout.GroupOf?.Invoke(row.Value!.Value) ?? row.Value!.Value.Value(layout.Together!)!.Value.GetRawText();
+        var key = XxHash128.HashToUInt128(MemoryMarshal.AsBytes(common.AsSpan()));
         if (!_places.TryGetValue((layout, key), out var places))
             _places.Add((layout, key), places = []);
         places.Add(_rows.Count);

@@ -156,7 +156,9 @@ internal static class KnownLayouts
     }
 
     private static RowComparison Dialogue(JsonElement row, string key) =>
-        RowTurns.Dialogue(row.Value(key)!.Value, key) is [.., { Role: Role.Assistant } last] turns
-            ? RowComparison.OfAnswer(RowTurns.Behind(row.TextOrNone("system"), [.. turns.SkipLast(1)]), last.Content)
-            : throw new KeyNotFoundException($"\"{key}\" does not end with an answer of the assistant");
+        RowTurns.Dialogue(row.Value(key)!.Value, key) is var turns && turns is not [.., { Role: Role.Assistant }]
+            ? throw new KeyNotFoundException($"\"{key}\" does not end with an answer of the assistant")
+        : turns.FindLastIndex(t => t is { Role: Role.Assistant, IsLearned: true }) is >= 0 and var last
+            ? RowComparison.OfAnswer(RowTurns.Behind(row.TextOrNone("system"), turns[..last]), turns[last].Content)
+        : RowComparison.None(turns[..^1], "every answer has the weight 0");
 }

@@ -1,3 +1,4 @@
+using System.Text;
 using System.Text.Json;
 using SelfJudge.Preferences.Randomness;
 using SelfJudge.Preferences.Recipes;
@@ -16,8 +17,8 @@ public sealed record GivenAnswer(IReadOnlyList<Turn> Prompt, string Answer, int?
 /// <param name="HasPairs">Whether its rows compare responses; else they have answers alone, which the policy learns and no judge.</param>
 public sealed record PublishedLayout(string Name, IReadOnlyList<string> Columns, string Rule, bool HasPairs);
 
-/// <summary>Prompts and preference pairs from files: JSON Lines, gzipped or not, JSON, Parquet; a file or a folder of them. What a row is,
-/// its columns say (<see cref="KnownLayouts"/>).</summary>
+/// <summary>Prompts and preference pairs from files: JSON Lines, gzipped or not, JSON, CSV, Parquet; a file or a folder of them. What a
+/// row is, its columns say (<see cref="KnownLayouts"/>).</summary>
 public static class PreferenceFiles
 {
     /// <summary>The layouts that rows are recognised by.</summary>
@@ -32,12 +33,14 @@ public static class PreferenceFiles
     /// <summary>The prompts of a path, each row accounted for in the report.</summary>
     /// <param name="maxMalformed">The share of rows that may be malformed.</param>
     public static IReadOnlyList<IReadOnlyList<Turn>> ReadPrompts(string path, DataReport report, double maxMalformed) =>
-        [.. StreamPrompts(path, report, maxMalformed)];
+        // Prompts that are to be answered stay as their user wrote them, and as files of their answers have them.
+        [.. StreamPrompts(path, report, maxMalformed, Revisions.First)];
 
     /// <summary>As <see cref="ReadPrompts(string, DataReport, double)"/>, a prompt at a time; what is wrong with the path as a whole is
     /// said at its end.</summary>
-    internal static IEnumerable<IReadOnlyList<Turn>> StreamPrompts(string path, DataReport report, double maxMalformed) =>
-        Read<IReadOnlyList<Turn>>(path, report, maxMalformed, RowLayouts.OfPrompts, (comparisons, _) =>
+    internal static IEnumerable<IReadOnlyList<Turn>> StreamPrompts(string path, DataReport report, double maxMalformed,
+        int revision = Revisions.Latest) =>
+        Read<IReadOnlyList<Turn>>(path, report, maxMalformed, RowLayouts.OfPrompts(revision), (comparisons, _) =>
             ([.. comparisons.Select(c => c.Prompt is [.., { Role: Role.User }] ? c.Prompt
                 : throw new KeyNotFoundException("a prompt ends with a user's turn"))], null));
 
@@ -50,7 +53,8 @@ public static class PreferenceFiles
     /// be one.</summary>
     /// <exception cref="DataException">A row is malformed, or there is none; the message names file and line.</exception>
     public static IReadOnlyList<GivenAnswer> ReadAnswers(string path) =>
-        ReadRows(path, row => new GivenAnswer(KnownLayouts.Prompt(row), row.Text("answer"), AnswerTokens(row)));
+        ReadRows(path, row => new GivenAnswer(KnownLayouts.Prompt(row),
+            row.Text(Array.Find(["answer", "output", "response"], key => row.Value(key) is not null) ?? "answer"), AnswerTokens(row)));
 
     /// <summary>The pairs of a path, each row accounted for in the report. Large data is not held in memory: a pair is read again whenever
     /// it is asked for.</summary>
@@ -93,9 +97,16 @@ public static class PreferenceFiles
     {
         var before = report.Read;
         var gathered = new GatheredRows();
-        foreach (var row in RowFiles.Find(path).SelectMany(f => RowFiles.Read(f, layouts)))
+        foreach (var source in RowFiles.Find(path, report, layouts.Revision).SelectMany(f => RowFiles.Read(f, layouts)))
         {
-            var layout = Understood(row, layouts.Of, out var problem);
+            void Note(string what) => report.Note(what, source.Place);
+            var row = Understood(source, json => source with { Value = layouts.Normalize(json, Note) }, out var problem)
+                ?? source with { Value = null, Problem = problem };
+            var layout = Understood(row, layouts.Of, out problem);
+            if (KnownLayouts.Answers.Contains(layout))
+                foreach (var column in JudgedAnswers.Unread(row.Value!.Value))
+                    Note($"the column \"{column}\" is not read, and the answer is learned whatever it says; "
+                        + "\"label\": false marks a bad one");
             if (layout is null)
                 report.Refuse(problem!, row.Place);
             else if (layout.Together is not null)
@@ -148,7 +159,7 @@ public static class PreferenceFiles
         // InvalidOperationException: a text that is not UTF-8
         catch (Exception e) when (e is InvalidOperationException or KeyNotFoundException or FormatException)
         {
-            problem = e.Message;
+            problem = e.InnerException is DecoderFallbackException ? $"the row {RowFiles.NotUtf8}" : e.Message;
             return null;
         }
     }

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.IO.Compression;
 using System.Text.Json;
+using SelfJudge.Preferences.Settings;
 
 namespace SelfJudge.Preferences.Data;
 
@@ -12,7 +13,7 @@ internal sealed record SourceRow(string File, long Number, JsonElement? Value, s
     public string Place => $"{File}:{Number}";
 }
 
-/// <summary>Rows of JSON Lines, of JSON, both gzipped or not, and of Parquet, one at a time.</summary>
+/// <summary>Rows of JSON Lines, of JSON, both gzipped or not, of CSV and of Parquet, one at a time.</summary>
 internal static class RowFiles
 {
     private const string Parquet = ".parquet";
@@ -21,37 +22,28 @@ internal static class RowFiles
     private const long MostUnpacked = 1L << 30;
     private const int MostTimes = 100;
 
-    private static readonly string[] Extensions = [".jsonl", ".jsonl.gz", ".json", ".json.gz", Parquet];
+    public const string NotUtf8 = "is not in UTF-8: save it as UTF-8, or convert it, as 'iconv -f WINDOWS-1252 -t UTF-8' does";
+    public const string Arrow = "holds Arrow data, as save_to_disk writes it, which is not read: make JSON Lines of its training split "
+        + "in Python, with datasets.load_from_disk(FOLDER) and to_json(\"train.jsonl\")";
 
-    /// <summary>
-    /// The data files that a path stands for: itself, or those in a folder and below, in ordinal order. Where a folder
-    /// has a training file, its test files are left out.
-    /// </summary>
+    /// <summary>The data files that a path stands for: itself, or the training files of a folder.</summary>
     /// <exception cref="DataException">There is none.</exception>
-    public static IReadOnlyList<string> Find(string path)
-    {
-        if (File.Exists(path))
-            return [path];
-        if (!Directory.Exists(path))
-            throw new DataException($"{path}: no such file");
-        var files = Directory.EnumerateFiles(path, "*", SearchOption.AllDirectories)
-            .Where(f => Extensions.Any(e => f.EndsWith(e, StringComparison.Ordinal))).Order(StringComparer.Ordinal).ToList();
-        var trained = files.Where(f => Path.GetFileName(f).StartsWith("train", StringComparison.Ordinal)).Select(Path.GetDirectoryName)
-            .ToHashSet();
-        files.RemoveAll(f => Path.GetFileName(f).StartsWith("test", StringComparison.Ordinal)
-            && trained.Contains(Path.GetDirectoryName(f)));
-        return files.Count > 0 ? files
-            : throw new DataException($"{path}: the folder has no file that ends with {string.Join(", ", Extensions)}");
-    }
+    public static IReadOnlyList<string> Find(string path, DataReport? report = null, int revision = Revisions.Latest) =>
+        File.Exists(path) ? [path]
+        : Directory.Exists(path) ? DataFolder.Files(path, report, revision) : throw new DataException($"{path}: no such file");
+
+    /// <summary>Whether a name has one of some endings, in capitals or not.</summary>
+    public static bool Ends(string file, params IEnumerable<string> endings) =>
+        endings.Any(ending => file.EndsWith(ending, StringComparison.OrdinalIgnoreCase));
 
     /// <param name="layouts">What its rows may be, all that are known if left out; of a Parquet file no other column is read.</param>
     /// <exception cref="DataException">The file is damaged as a whole, or none of rows.</exception>
     public static IEnumerable<SourceRow> Read(string file, RowLayouts? layouts = null)
     {
         CheckKind(file);
-        return file.EndsWith(Parquet, StringComparison.Ordinal) ? ParquetRows.Read(file, layouts ?? RowLayouts.Known)
-            : file.EndsWith(".json", StringComparison.Ordinal) || file.EndsWith(".json.gz", StringComparison.Ordinal)
-                ? JsonRows.OfValues(file, Text(file))
+        return Ends(file, Parquet) ? ParquetRows.Read(file, layouts ?? RowLayouts.Known)
+            : Ends(file, ".csv", ".tsv") ? TableRows.Read(file)
+            : Ends(file, ".json", ".json.gz") ? JsonRows.OfValues(file, Text(file))
             : JsonRows.OfLines(file, Text(file));
     }
 
@@ -65,11 +57,20 @@ internal static class RowFiles
             throw new DataException($"{file}: is a Git LFS pointer, not the data it stands for: fetch that with 'git lfs pull'");
         if (start.StartsWith((ReadOnlySpan<byte>)[0x1F, 0x8B]) && !IsPacked(file))
             throw new DataException($"{file}: is compressed by gzip: give it a name that ends with .gz, or unpack it");
-        if (start.StartsWith("PAR1"u8) && !file.EndsWith(Parquet, StringComparison.Ordinal))
+        if (start.StartsWith("PK\u0003\u0004"u8))
+            throw new DataException(Ends(file, ".xlsx", ".ods") ? $"{file}: is a workbook: save its sheet as CSV in UTF-8"
+                : $"{file}: is a ZIP archive: unpack it");
+        if (Ends(file, ".zst", ".bz2", ".xz", ".7z", ".tar", ".tgz", ".tar.gz", ".csv.gz", ".tsv.gz"))
+            throw new DataException($"{file}: is packed in a way that is not read: unpack it");
+        if (Ends(file, ".arrow"))
+            throw new DataException($"{file}: {Arrow}");
+        if (start.StartsWith("GGUF"u8))
+            throw new DataException($"{file}: is a model (GGUF): name a file of prompts or pairs");
+        if (start.StartsWith("PAR1"u8) && !Ends(file, Parquet))
             throw new DataException($"{file}: is a Parquet file: give it a name that ends with {Parquet}");
     }
 
-    private static bool IsPacked(string file) => file.EndsWith(".gz", StringComparison.Ordinal);
+    private static bool IsPacked(string file) => Ends(file, ".gz");
 
     /// <summary>The bytes of a file of text, unpacked and without a byte order mark, piece by piece; a piece is overwritten by the
     /// next.</summary>

@@ -21,4 +21,7 @@ internal sealed record RowLayout(string Name, IReadOnlyList<string> Columns, str
 
     /// <summary>The column whose value the rows have in common that make pairs only together; null where each stands for itself.</summary>
     public string? Together { get; init; }
+
+    /// <summary>What such rows have in common, where that is not all of the column's value.</summary>
+    public Func<JsonElement, string>? GroupOf { get; init; }
 }

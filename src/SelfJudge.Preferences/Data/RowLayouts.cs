@@ -10,7 +10,7 @@ internal sealed class RowLayouts
     // Read whatever the layout: turns, prompts and answers, and what rows to be scored bring.
     private static readonly string[] Common =
         [.. RowTurns.Keys, .. ScoredRows.Columns, "prompt", "chosen", "rejected", "instruction", "answer", "winner", "completions",
-            "tokens"];
+            "tokens", .. RowNormalizer.TurnKeys];
 
     private readonly IReadOnlyList<RowLayout> _pairs, _answers;
     private readonly RowLayout? _given, _otherwise;
@@ -23,13 +23,21 @@ internal sealed class RowLayouts
     /// <summary>Those that are known.</summary>
     public static RowLayouts Known { get; } = new(KnownLayouts.Pairs, null);
 
+    /// <summary>In the first revision rows are read as they stand, and labels beside answers are not.</summary>
+    public int Revision { get; private init; } = Revisions.Latest;
+
     /// <summary>Those that are known, and prompts alone.</summary>
-    public static RowLayouts OfPrompts { get; } = new(KnownLayouts.Pairs, KnownLayouts.Prompts);
+    public static RowLayouts OfPrompts(int revision) => new(KnownLayouts.Pairs, KnownLayouts.Prompts) { Revision = revision };
 
     /// <summary>The one that a user describes, or else those that are known.</summary>
     public static RowLayouts By(ColumnPaths? columns, int revision = Revisions.Latest) =>
-        columns is not null ? new(columns) : revision > Revisions.First ? Known
-        : new([.. KnownLayouts.Pairs.Select(l => l == UltraFeedback.Layout ? UltraFeedback.FirstRevision : l)], null);
+        columns is not null ? new(columns) { Revision = revision } : revision > Revisions.First ? Known
+        : new([.. KnownLayouts.Pairs.Select(l => l == UltraFeedback.Layout ? UltraFeedback.FirstRevision : l)], null)
+        { Revision = revision };
+
+    /// <summary>A row as layouts are to read it (<see cref="RowNormalizer"/>).</summary>
+    public JsonElement Normalize(JsonElement row, Action<string> note) =>
+        Revision == Revisions.First ? row : RowNormalizer.Normalize(row, _given?.Columns ?? [], note);
 
     /// <summary>What rows are to have, for messages.</summary>
     public string Expected => _given is not null ? $"Rows are to have {string.Join(", ", _given.Columns.Select(c => $"\"{c}\""))}"
@@ -46,7 +54,7 @@ internal sealed class RowLayouts
             : [.. row.EnumerateObject().Where(p => p.Value.ValueKind != JsonValueKind.Null).Select(p => p.Name)];
         // TRL's columns say all that there is to say, whatever stands beside them.
         return KnownLayouts.Trl.Columns.All(columns.Contains) ? KnownLayouts.Trl
-            : Find(_pairs, columns) ?? Find(_answers, columns) ?? _otherwise
+            : Find(_pairs, columns) ?? Judged(Find(_answers, columns), row) ?? _otherwise
             ?? throw (columns.Contains("chosen") ? RowValues.NoText("rejected")
                 : columns.Contains("rejected") ? RowValues.NoText("chosen")
                 : new KeyNotFoundException($"the row is of no known layout: {row.Describe()}. {Expected}"));
@@ -56,8 +64,12 @@ internal sealed class RowLayouts
     public IReadOnlySet<string> KeysOf(IReadOnlyCollection<string> columns) =>
         (_given is not null ? [.. RowTurns.Keys, .. _given.Columns, .. _given.Keys]
             : Common.Concat(_pairs.Concat(_answers).Where(l => l.Columns.All(columns.Contains))
-                .SelectMany(l => l.Columns.Concat(l.Keys))))
+                .SelectMany(l => l.Columns.Concat(l.Keys).Concat(_answers.Contains(l) ? JudgedAnswers.Columns : []))))
         .ToHashSet(StringComparer.Ordinal);
+
+    // Who wants prompts alone wants one for each row.
+    private RowLayout? Judged(RowLayout? answers, JsonElement row) =>
+        answers is null || _otherwise is not null || Revision == Revisions.First ? answers : JudgedAnswers.Of(answers, row);
 
     // Of two whose columns a row has, the one with more: it asks for all that the other does.
     private static RowLayout? Find(IReadOnlyList<RowLayout> layouts, HashSet<string> columns)

@@ -27,7 +27,7 @@ internal static class RowTurns
     public static string Answer(JsonElement? value, string key, IReadOnlyList<Turn> prompt)
     {
         if (value is not { ValueKind: JsonValueKind.Array or JsonValueKind.Object } made)
-            return value is { ValueKind: JsonValueKind.String } text ? text.GetString()! : throw RowValues.NoText(key);
+            return value is { ValueKind: JsonValueKind.String } text ? text.GetString()! : throw RowValues.NoText(key, value);
         var turns = made.ValueKind == JsonValueKind.Object ? [Turn(made, key)] : Dialogue(made, key);
         // Some data sets repeat the prompt in front of the answer.
         if (turns.Count == prompt.Count + 1 && turns.SkipLast(1).SequenceEqual(prompt))
@@ -49,7 +49,8 @@ internal static class RowTurns
             : throw new KeyNotFoundException($"a turn of \"{key}\" has no \"role\"");
         var found = isShareGpt && role == "human" ? Role.User : isShareGpt && role == "gpt" ? Role.Assistant : Roles.Find(role);
         return new Turn(found ?? throw new KeyNotFoundException($"unknown role '{role}': a turn is of {Roles.Known}"),
-            Content(turn, key, isShareGpt ? "value" : "content"));
+            Content(turn, key, isShareGpt ? "value" : "content"))
+        { IsLearned = found != Role.Assistant || turn.Value(RowNormalizer.ContextOnly) is null };
     }
 
     // A text, or a list of parts, which are texts.

@@ -12,9 +12,10 @@ internal static class RowValues
             : null;
 
     public static string Text(this JsonElement row, string key) =>
-        row.Value(key) is { ValueKind: JsonValueKind.String } value ? value.GetString()! : throw NoText(key);
+        row.Value(key) is { ValueKind: JsonValueKind.String } value ? value.GetString()! : throw NoText(key, row.Value(key));
 
-    public static KeyNotFoundException NoText(string key) => new($"the row has no text \"{key}\"");
+    public static KeyNotFoundException NoText(string key, JsonElement? found = null) => new($"the row has no text \"{key}\""
+        + (found is { ValueKind: JsonValueKind.Number } ? ": it holds a number; write that between quotes" : ""));
 
     /// <summary>A text that may be left out.</summary>
     public static string TextOrNone(this JsonElement row, string key) => row.Value(key) is null ? "" : row.Text(key);
@@ -27,7 +28,16 @@ internal static class RowValues
         { ValueKind: JsonValueKind.Number or JsonValueKind.String } value
             when double.TryParse(value.ToString(), NumberStyles.Float, CultureInfo.InvariantCulture, out var number)
                 && double.IsFinite(number) => number,
+        { ValueKind: JsonValueKind.String } word when Truth(word.GetString()!) is { } truth => truth ? 1 : 0,
         _ => throw new KeyNotFoundException($"the row has no number \"{key}\""),
+    };
+
+    /// <summary>Yes or no, as data sets and spreadsheets write it; null for anything else.</summary>
+    public static bool? Truth(string text) => text.Trim().ToLowerInvariant() switch
+    {
+        "true" or "1" or "1.0" or "yes" or "good" or "chosen" or "desirable" or "like" or "thumbs_up" => true,
+        "false" or "0" or "0.0" or "-1" or "no" or "bad" or "rejected" or "undesirable" or "dislike" or "thumbs_down" => false,
+        _ => null,
     };
 
     public static IEnumerable<JsonElement> Items(this JsonElement row, string key) =>

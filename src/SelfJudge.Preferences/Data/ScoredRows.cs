@@ -64,6 +64,7 @@ public static class ScoredRows
             var recorded = Recorded(json);
             if (Ids(json, vocabulary, Bad) is { } ids)
                 return new ScoredRow(row, source.Place, [], "", "", ids, recorded);
+            json = verbatim ? json : layouts.Normalize(json, _ => { });
             var layout = layouts.Of(json);
             var areTexts = layout == HhDialogue.Layout && ResponseKeys.All(k => json.Value(k) is { ValueKind: JsonValueKind.String });
             if (!(areTexts && verbatim))

@@ -26,6 +26,7 @@ internal static class SpilledRows
         {
             writer.Write((byte)turn.Role);
             writer.Write(turn.Content);
+            writer.Write(turn.IsLearned);
         }
     }
 
@@ -33,7 +34,7 @@ internal static class SpilledRows
     {
         var turns = new Turn[reader.Read7BitEncodedInt()];
         for (var i = 0; i < turns.Length; i++)
-            turns[i] = new Turn((Role)reader.ReadByte(), reader.ReadString());
+            turns[i] = new Turn((Role)reader.ReadByte(), reader.ReadString()) { IsLearned = reader.ReadBoolean() };
         return turns;
     }
 

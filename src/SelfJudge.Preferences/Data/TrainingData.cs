@@ -43,7 +43,8 @@ public abstract class TrainingData
             if (stage.Spec.Data != StepData.Prompts && Pairs.Count == 0
                 && (stage.Spec.Data == StepData.Pairs || stage.JudgePairs > 0 || Answers.Count == 0))
                 throw new DataException($"stage '{stage.Name}' learns from pairs, and the data has "
-                    + (Answers.Count > 0 ? "answers alone, which are compared with none" : "none but those held out"));
+                    + (Answers.Count > 0 ? "answers alone, which are compared with none"
+                        : "none but those held out: a tenth of the prompts is, and one at least, so give it more prompts"));
             // A template of a principle learns that principle's own labels: the overall ones would teach it something else under its name.
             if (stage.JudgePairs > 0)
                 foreach (var template in recipe.TemplatesOf(stage).Select(JudgeTemplate.ByName))

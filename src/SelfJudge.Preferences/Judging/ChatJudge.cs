@@ -17,6 +17,10 @@ public sealed partial class ChatJudge(IChatClient client, IReadOnlyList<JudgeTem
     // Room for a model that thinks before it answers, and an end for one that does not stop.
     private static readonly ChatOptions Options = new() { Temperature = 0, MaxOutputTokens = 1024 };
 
+    // They stand in the place of an answer where there is none.
+    private const string Refused = "(the endpoint refused the pair: a content filter, or too long)",
+        CutShort = "(the judge reached its limit of tokens before it named a letter)";
+
     // So much of an answer that names no letter is kept to be shown.
     private const int UnreadableShown = 2000;
 
@@ -64,8 +68,16 @@ public sealed partial class ChatJudge(IChatClient client, IReadOnlyList<JudgeTem
     /// <summary>
     /// The letter that an answer begins with, alone, marked up (**A**, [[A]]) or named (Response A, Answer: A), and with
     /// nothing behind it on its line but punctuation. Null where it begins otherwise: "A better answer is B" names none.
+    /// Thoughts up to &lt;/think&gt; are passed over.
     /// </summary>
-    public static char? ParseAnswer(string answer) => Letter().Match(answer) is { Success: true } match ? match.Groups[1].Value[0] : null;
+    public static char? ParseAnswer(string answer) =>
+        Letter().Match(answer.Split(["</think>", "</thinking>"], StringSplitOptions.None)[^1]) is { Success: true } match
+            ? match.Groups[1].Value[0] : null;
+
+    /// <summary>Why a pair with these unreadable answers has no verdict.</summary>
+    public static string ReasonOf(IReadOnlyList<string> unreadable) =>
+        Array.Find([Refused, CutShort], reason => unreadable.Any(a => a.StartsWith(reason, StringComparison.Ordinal)))?[1..^1]
+            ?? "the judge named neither A nor B";
 
     public void Dispose() => _slots.Dispose();
 
@@ -74,7 +86,10 @@ public sealed partial class ChatJudge(IChatClient client, IReadOnlyList<JudgeTem
         await _slots.WaitAsync(cancellation);
         try
         {
-            return (await client.GetResponseAsync(messages, Options, cancellation)).Text;
+            var response = await client.GetResponseAsync(messages, Options, cancellation);
+            return ParseAnswer(response.Text) is not null ? response.Text
+                : response.FinishReason == ChatFinishReason.ContentFilter ? Refused
+                : response.FinishReason == ChatFinishReason.Length ? $"{CutShort} {response.Text}" : response.Text;
         }
         finally
         {

@@ -10,16 +10,21 @@ public sealed record JudgeHealth(int Judged, double SwapConsistency, double Posi
 {
     public static JudgeHealth Of(IEnumerable<Verdict> verdicts)
     {
-        var judged = verdicts.Where(v => v.Judgments.Count > 0).ToList();
-        if (judged.Count == 0)
-            return new JudgeHealth(0, double.NaN, double.NaN, double.NaN, double.NaN);
-        var judgments = judged.SelectMany(v => v.Judgments).ToList();
-        return new JudgeHealth(
-            judged.Count,
-            judgments.Average(j => j.OrdersAgree ? 1.0 : 0.0),
-            judgments.Average(j => (ShareOfA(j.Forward) + ShareOfA(j.Swapped)) / 2) - 0.5,
-            judged.Average(v => v.Winner == 0 ? 1.0 : 0.0),
-            judgments.Average(j => j.JudgeMass));
+        // In one pass that keeps nothing: verdicts may come from a file that is larger than memory.
+        var (judged, judgments, ties, agreeing, shareOfA, mass) = (0, 0.0, 0.0, 0.0, 0.0, 0.0);
+        foreach (var verdict in verdicts.Where(v => v.Judgments.Count > 0))
+        {
+            judged++;
+            ties += verdict.Winner == 0 ? 1 : 0;
+            foreach (var judgment in verdict.Judgments)
+            {
+                judgments++;
+                agreeing += judgment.OrdersAgree ? 1 : 0;
+                shareOfA += (ShareOfA(judgment.Forward) + ShareOfA(judgment.Swapped)) / 2;
+                mass += judgment.JudgeMass;
+            }
+        }
+        return new JudgeHealth(judged, agreeing / judgments, shareOfA / judgments - 0.5, ties / judged, mass / judgments);
     }
 
     private static double ShareOfA(JudgeProbabilities p) => p.A + p.B > 0 ? p.A / (p.A + p.B) : 0.5;

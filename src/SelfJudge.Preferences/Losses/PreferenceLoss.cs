@@ -10,7 +10,8 @@ namespace SelfJudge.Preferences.Losses;
 public sealed record PreferenceLoss(
     [property: Setting("Which loss: DPO's sigmoid (with label_smoothing conservative DPO), SLiC's hinge, IPO's square, robust DPO, "
         + "SimPO or ORPO without a reference, KTO, for which the chosen response is desirable and the rejected one is not, or distilled, "
-        + "by which the policy's preference matches the judge's.")]
+        + "by which the policy's preference matches the judge's. With ipo, set per_token: true in new recipes: TRL's ipo takes means over "
+        + "tokens, and its beta means something else with sums.")]
     PreferenceLossKind Kind,
     [property: Setting("How strongly the policy is held to the reference. In simpo it is the scale of the reward, in orpo the "
         + "weight of the odds ratio.",

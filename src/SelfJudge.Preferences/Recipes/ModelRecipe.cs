@@ -11,7 +11,8 @@ public sealed record ModelRecipe
     [Setting("The shape of a random model.")]
     public InitRecipe Init { get; init; } = new();
 
-    [Setting("The dialogue template by name, or the path of a file with one; \"auto\" for the chat_template that the model brings.")]
+    [Setting("The dialogue template by name, or the path of a file with one; \"auto\" for the chat_template that the model brings, "
+        + "which is the default where path is set.")]
     public string DialogueTemplate { get; init; } = "world";
 
     [Setting("The longest sequence, prompt and answer together, in tokens; the model's positions where null. Of what is longer, dialogues "

@@ -3,13 +3,15 @@ using System.Globalization;
 using System.Text.RegularExpressions;
 using SelfJudge.Preferences.Methods;
 using SelfJudge.Preferences.Settings;
+using SelfJudge.Preferences.Templates;
 using SelfJudge.Preferences.Yaml;
 
 namespace SelfJudge.Preferences.Recipes;
 
 /// <summary>Makes the values of a YAML text a recipe. Whatever a key does not allow is refused, with its place.</summary>
 /// <param name="ofRun">Whether a run wrote the text: it may hold what its stages' methods do not have, which is left aside.</param>
-internal sealed partial class RecipeBinder(bool ofRun)
+/// <param name="unused">Takes the place and name of such keys of any text, which are then left aside too.</param>
+internal sealed partial class RecipeBinder(bool ofRun, ICollection<(string Place, string Key)>? unused = null)
 {
     private static readonly Dictionary<string, bool> Words = new(StringComparer.OrdinalIgnoreCase)
     {
@@ -47,6 +49,8 @@ internal sealed partial class RecipeBinder(bool ofRun)
                 continue;
             if (RecipeKeys.AppliesTo(key, method))
                 key.Property.SetValue(group, Value(entry.Value, key, key.Type, full, entry.Place, method));
+            else if (unused is not null)
+                unused.Add((entry.Place, full));
             else if (!ofRun)
                 throw new RecipeException(
                     $"{entry.Place}: {full}: a stage of method {method!.Name} does not have it; it goes with "
@@ -57,6 +61,9 @@ internal sealed partial class RecipeBinder(bool ofRun)
             throw new RecipeException(
                 $"{place}: {(path.Length == 0 ? "" : $"{path}.")}{key.Name} is "
                 + $"missing{(key.Allowed.Length == 0 ? "" : $"; it is {key.Allowed}")}");
+        if (group is ModelRecipe { Path: not null } model
+            && (!map.Entries.TryGetValue("dialogue_template", out var own) || own.Value.IsEmpty))
+            return model with { DialogueTemplate = DialogueTemplate.Auto };
         return group is AdapterRecipe adapter ? Resolved(adapter, $"{path}.targets",
             map.Entries.TryGetValue("targets", out var targets) ? targets.Place : place) : group;
     }
@@ -102,8 +109,8 @@ internal sealed partial class RecipeBinder(bool ofRun)
     private static object? Parsed(string text, Type type)
     {
         if (type.IsEnum)
-            return SettingNames.AllOf(type).Index().Where(n => n.Item == text).Select(n => Enum.GetValues(type).GetValue(n.Index))
-                .FirstOrDefault();
+            return SettingNames.AllOf(type).Index().Where(n => Bare(n.Item) == Bare(text))
+                .Select(n => Enum.GetValues(type).GetValue(n.Index)).FirstOrDefault();
         if (type == typeof(bool))
             return Words.TryGetValue(text, out var word) ? word : null;
         var digits = text.Replace("_", "", StringComparison.Ordinal);
@@ -114,6 +121,9 @@ internal sealed partial class RecipeBinder(bool ofRun)
         return type == typeof(float) ? float.TryParse(digits, CultureInfo.InvariantCulture, out var single) ? single : null
             : double.TryParse(digits, CultureInfo.InvariantCulture, out var real) ? real : null;
     }
+
+    // SelfJudge is self-judge.
+    private static string Bare(string word) => word.Replace("-", "", StringComparison.Ordinal).ToLowerInvariant();
 
     private static RecipeException Refused(string place, string path, string allowed, YamlValue value) =>
         new($"{place}: {path}: must be {allowed}, not {value.Shown}");

@@ -11,13 +11,14 @@ internal static class RecipeChecks
     private const double MaxParameters = 1e11;
 
     /// <summary>The first thing that is wrong, or null.</summary>
-    public static (string Key, string What)? FindProblem(Recipe recipe) =>
-        Checks(recipe).Where(c => !c.Holds).Select(c => ((string, string)?)(c.Key, c.Otherwise)).FirstOrDefault();
+    /// <param name="isNew">False for the recipe of a run that exists: rules that came after the first release do not hold for it.</param>
+    public static (string Key, string What)? FindProblem(Recipe recipe, bool isNew = true) =>
+        Checks(recipe, isNew).Where(c => !c.Holds).Select(c => ((string, string)?)(c.Key, c.Otherwise)).FirstOrDefault();
 
-    private static IEnumerable<(bool Holds, string Key, string Otherwise)> Checks(Recipe recipe)
+    private static IEnumerable<(bool Holds, string Key, string Otherwise)> Checks(Recipe recipe, bool isNew)
     {
         var data = recipe.Data;
-        yield return (FolderName.FindProblem(recipe.Name) is null, "name", $"{FolderName.FindProblem(recipe.Name)}");
+        yield return (!isNew || FolderName.FindProblem(recipe.Name) is null, "name", $"{FolderName.FindProblem(recipe.Name)}");
         yield return (data.WorldPairs > 0 || data.HasPairs || data.Prompts is not null, "data",
             "give world_pairs, or a file of pairs or prompts");
         yield return (data.WorldPairs == 0 || !data.HasPairs && data.Prompts is null, "data", "give world_pairs or files, not both");
@@ -55,7 +56,7 @@ internal static class RecipeChecks
             yield return (data.WorldPairs > 0, "model.path",
                 "a random model knows the built-in world's words only: name a model folder, or use world_pairs");
             yield return (init.HiddenSize % init.Heads == 0, "model.init.heads", $"must divide hidden_size ({init.HiddenSize})");
-            yield return (init.HiddenSize / init.Heads % 2 == 0, "model.init.heads",
+            yield return (!isNew || init.HiddenSize / init.Heads % 2 == 0, "model.init.heads",
                 $"hidden_size ({init.HiddenSize}) divided by heads ({init.Heads}) must be even: rotary positions turn pairs of elements");
             yield return (init.Heads % init.KeyValueHeads == 0, "model.init.key_value_heads", $"must divide heads ({init.Heads})");
             yield return (Parameters(init) <= MaxParameters, "model.init",
@@ -63,7 +64,7 @@ internal static class RecipeChecks
         }
         yield return (recipe.Stages.Count is > 0 and <= MaxStages, "stages", $"a run has 1 to {MaxStages} stages");
         for (var i = 0; i < recipe.Stages.Count; i++)
-            foreach (var check in StageChecks(recipe, i))
+            foreach (var check in StageChecks(recipe, i, isNew))
                 yield return check with { Key = $"stages[{i}].{check.Key}" };
         if (recipe.Evaluation is { } evaluation)
             foreach (var check in EvaluationChecks(recipe, evaluation))
@@ -107,7 +108,7 @@ internal static class RecipeChecks
         }
     }
 
-    private static IEnumerable<(bool Holds, string Key, string Otherwise)> StageChecks(Recipe recipe, int index)
+    private static IEnumerable<(bool Holds, string Key, string Otherwise)> StageChecks(Recipe recipe, int index, bool isNew)
     {
         var stage = recipe.Stages[index];
         var spec = stage.Spec;
@@ -116,12 +117,12 @@ internal static class RecipeChecks
         var isOnPrompts = spec.IsRollout;
         var isSupervised = spec.Data == StepData.Examples;
         yield return (FolderName.FindProblem(stage.Name) is null, "name", $"{FolderName.FindProblem(stage.Name)}");
-        yield return (!stage.Name.Contains('.', StringComparison.Ordinal), "name",
+        yield return (!isNew || !stage.Name.Contains('.', StringComparison.Ordinal), "name",
             "leave out dots: settings such as stages.NAME.steps=5 go by them");
         yield return (stage.Name is not (JudgeRef.Policy.Word or JudgeRef.Oracle.Word), "name",
             $"'{stage.Name}' means something else where a judge is named");
         yield return (stage.Name != EvaluationRecipe.Start, "name", "'start' is the model that the run starts from");
-        yield return (!earlier.Contains(stage.Name, StringComparer.OrdinalIgnoreCase), "name",
+        yield return (!earlier.Contains(stage.Name, isNew ? StringComparer.OrdinalIgnoreCase : StringComparer.Ordinal), "name",
             $"'{stage.Name}' is taken by an earlier stage");
         yield return (stage.From is null || earlier.Contains(stage.From), "from",
             $"'{stage.From}' is not an earlier stage; those are {Names(earlier)}");

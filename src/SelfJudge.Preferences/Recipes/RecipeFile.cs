@@ -20,6 +20,18 @@ public static class RecipeFile
     public static Recipe Load(string path, IEnumerable<string>? settings = null) =>
         Read(() => TreeOf(path), path, [.. settings ?? []], ofRun: false);
 
+    /// <summary>The same, but keys that a stage's method does not have are left aside, and <paramref name="warn"/> is told.</summary>
+    /// <exception cref="RecipeException">The file or a setting is wrong; the message says where and how.</exception>
+    public static Recipe Load(string path, IEnumerable<string>? settings, Action<string> warn)
+    {
+        var unused = new List<(string Place, string Key)>();
+        var recipe = Read(() => TreeOf(path), path, [.. settings ?? []], ofRun: false, unused);
+        if (unused.Count > 0)
+            warn($"{unused[0].Place}: left aside, since the stage's method has no use for it: "
+                + string.Join(", ", unused.Select(u => u.Key)));
+        return recipe;
+    }
+
     /// <summary>Reads a recipe from text.</summary>
     /// <param name="name">What error messages call it.</param>
     /// <exception cref="RecipeException">The text or a setting is wrong; the message says where and how.</exception>
@@ -51,12 +63,13 @@ public static class RecipeFile
     private static YamlValue? TreeOf(string path) =>
         File.Exists(path) ? YamlReader.ReadFile(path) : throw new RecipeException($"{path}: no such recipe file");
 
-    private static Recipe Read(Func<YamlValue?> read, string name, IReadOnlyList<string> settings, bool ofRun)
+    private static Recipe Read(Func<YamlValue?> read, string name, IReadOnlyList<string> settings, bool ofRun,
+        List<(string Place, string Key)>? unused = null)
     {
         if (settings.Count > MostSettings)
             throw new RecipeException($"--set: {settings.Count} settings, and at most {MostSettings} are taken: write them into {name}");
         var (recipe, root) = Bound(settings.Count);
-        if (RecipeChecks.FindProblem(recipe) is not { } problem)
+        if (RecipeChecks.FindProblem(recipe, isNew: !ofRun) is not { } problem)
             return recipe;
         // A setting may supply what the file leaves open, and settings may need one another: only what all come to is
         // checked, and whoever brought a problem in is named.
@@ -65,7 +78,7 @@ public static class RecipeFile
                 throw new RecipeException($"{RecipeSettings.Place(settings[i - 1])}: {problem.Key}: {problem.What}");
         throw new RecipeException($"{PlaceOf(root, problem.Key)}: {problem.Key}: {problem.What}");
 
-        (Recipe Recipe, YamlMap Root) Bound(int count) => Bind(read, name, settings.Take(count), ofRun);
+        (Recipe Recipe, YamlMap Root) Bound(int count) => Bind(read, name, settings.Take(count), ofRun, unused);
 
         // Of the first settings alone; null where they come to no recipe at all.
         string? KeyOfProblem(int count)
@@ -81,14 +94,15 @@ public static class RecipeFile
         }
     }
 
-    private static (Recipe Recipe, YamlMap Root) Bind(Func<YamlValue?> read, string name, IEnumerable<string> settings, bool ofRun)
+    private static (Recipe Recipe, YamlMap Root) Bind(Func<YamlValue?> read, string name, IEnumerable<string> settings, bool ofRun,
+        List<(string Place, string Key)>? unused = null)
     {
         try
         {
             var root = read() as YamlMap ?? throw new RecipeException($"{name}: a recipe is a mapping of keys to values");
             foreach (var setting in settings)
                 RecipeSettings.Apply(root, setting);
-            return (new RecipeBinder(ofRun).Bind(root).Completed(), root);
+            return (new RecipeBinder(ofRun, unused).Bind(root).Completed(), root);
         }
         catch (InvalidDataException e)
         {

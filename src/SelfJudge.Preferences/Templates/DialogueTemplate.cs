@@ -1,10 +1,17 @@
+using System.Text.Json.Serialization;
+
 namespace SelfJudge.Preferences.Templates;
 
 /// <summary>Who speaks in a turn of a dialogue.</summary>
 public enum Role { System, User, Assistant }
 
 /// <summary>One turn of a dialogue.</summary>
-public sealed record Turn(Role Role, string Content);
+public sealed record Turn(Role Role, string Content)
+{
+    /// <summary>False for an answer of the assistant that is only context in a training example.</summary>
+    [JsonIgnore]
+    public bool IsLearned { get; init; } = true;
+}
 
 /// <summary>A dialogue template that has a text for each kind of turn.</summary>
 /// <param name="SystemFormat">Opens the dialogue where there is a system message, with <c>{content}</c>.</param>
@@ -90,7 +97,7 @@ public sealed record DialogueTemplate(string Name, string SystemFormat, string U
     /// <summary>What can be named.</summary>
     public static string Known => $"{string.Join(", ", BuiltIn.Select(t => t.Name))}, or the path of a template file";
 
-    private static bool IsJinja(string name) => name.EndsWith(".jinja", StringComparison.Ordinal);
+    private static bool IsJinja(string name) => Path.GetExtension(name).ToLowerInvariant() is ".jinja" or ".jinja2" or ".j2";
 
     private static bool IsPath(string name) =>
         name.Contains('/', StringComparison.Ordinal) || name.Contains('\\', StringComparison.Ordinal) || IsJinja(name)
@@ -107,7 +114,8 @@ public sealed record DialogueTemplate(string Name, string SystemFormat, string U
         var stretches = (this with { AssistantClosing = AssistantClosing[(end?.Length ?? 0)..] }).Stretches(turns);
         var answers = turns.Where(t => t.Role == Role.Assistant).ToList();
         return [.. stretches.SelectMany((stretch, i) => i == answers.Count ? stretch
-            : [.. stretch, new(AnswerOpening, true, true), new(answers[i].Content, false, true), new(end ?? tokens.End, true, true)])];
+            : [.. stretch, new(AnswerOpening, true, answers[i].IsLearned), new(answers[i].Content, false, answers[i].IsLearned),
+                new(end ?? tokens.End, true, answers[i].IsLearned)])];
     }
 
     /// <summary>

@@ -1,3 +1,4 @@
+using System.Text;
 using SelfJudge.ChatTemplates;
 
 namespace SelfJudge.Preferences.Templates;
@@ -35,11 +36,25 @@ public sealed class JinjaTemplate(string name, string source) : IDialogueTemplat
             throw new ArgumentException($"{path} has {length:N0} bytes: no template is that large");
         try
         {
-            return new JinjaTemplate(path, File.ReadAllText(path));
+            return new JinjaTemplate(path, ReadSource(path));
         }
         catch (InvalidDataException e)
         {
             throw new ArgumentException(e.Message, e);
+        }
+    }
+
+    /// <summary>The text of a template's file.</summary>
+    /// <exception cref="InvalidDataException">It is not in UTF-8, so its letters would be damaged.</exception>
+    public static string ReadSource(string path)
+    {
+        try
+        {
+            return File.ReadAllText(path, new UTF8Encoding(encoderShouldEmitUTF8Identifier: true, throwOnInvalidBytes: true));
+        }
+        catch (DecoderFallbackException e)
+        {
+            throw new InvalidDataException($"{path}: is not a text in UTF-8: save it as UTF-8", e);
         }
     }
 
@@ -53,7 +68,7 @@ public sealed class JinjaTemplate(string name, string source) : IDialogueTemplat
     {
         var text = Text(turns);
         return turns is not [.., { Role: Role.Assistant }] ? [.. text.Runs.Select(r => Part(r, isLearned: false))]
-            : text.Runs.Any(r => r.Marks.HasFlag(TextMarks.Generation))
+            : turns.All(t => t.IsLearned) && text.Runs.Any(r => r.Marks.HasFlag(TextMarks.Generation))
                 ? [.. text.Runs.Select(r => Part(r, r.Marks.HasFlag(TextMarks.Generation)))]
             : Marked(text, Answers(turns, text, tokens));
     }
@@ -64,7 +79,7 @@ public sealed class JinjaTemplate(string name, string source) : IDialogueTemplat
         var answers = new List<(int, int)>();
         for (var i = 1; i < turns.Count - 1; i++)
         {
-            if (turns[i].Role != Role.Assistant)
+            if (turns[i] is not { Role: Role.Assistant, IsLearned: true })
                 continue;
             var (prompt, answered) = (Text([.. turns.Take(i)]).Value, Text([.. turns.Take(i + 1)]));
             if (!text.Value.StartsWith(prompt, StringComparison.Ordinal)

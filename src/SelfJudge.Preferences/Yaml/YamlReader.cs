@@ -39,7 +39,12 @@ internal sealed class YamlReader
         }
         catch (YamlException e)
         {
-            throw new InvalidDataException($"{placeOf(e.Start.Line)}: not valid YAML: {e.Message}", e);
+            var tabbed = e.Message.Contains(" tab", StringComparison.Ordinal)
+                ? Array.FindIndex(text.Split('\n'), line => line.TrimStart(' ').StartsWith('\t')) + 1 : 0;
+            var advice = tabbed > 0 ? " Indent with spaces."
+                : e.Message.Contains("hexadecimal", StringComparison.Ordinal) || e.Message.Contains("escape", StringComparison.Ordinal)
+                    ? " Between double quotes a backslash begins an escape: put a path between single quotes." : "";
+            throw new InvalidDataException($"{placeOf(tabbed > 0 ? tabbed : e.Start.Line)}: not valid YAML: {e.Message}{advice}", e);
         }
         // The parser has no better word for a text in brackets that begins further left than what they belong to.
         catch (InvalidOperationException e)

@@ -45,7 +45,11 @@ public sealed record RunFolder(string Path)
 
     /// <summary>The model that a stage leaves: the last one's is the run's result, in <c>final/</c> or <c>adapter/</c>.</summary>
     public string OutputOf(Recipe recipe, StageRecipe stage) =>
-        stage != recipe.Stages[^1] ? Within(Stages, stage.Name) : In(recipe.AdapterOf(stage) is null ? "final" : "adapter");
+        stage != recipe.Stages[^1] ? Within(Stages, stage.Name)
+        : In(recipe.AdapterOf(stage) is null || HasAdapterAsFinal ? "final" : "adapter");
+
+    // As runs of format 0 left an adapter that their last stage had trained on.
+    private bool HasAdapterAsFinal => File.Exists(System.IO.Path.Combine(In("final"), "adapter_config.json"));
 
     /// <summary>What a preference stage trained on last, and how likely it is under the stage's final policy and its reference; beside the
     /// stage's model.</summary>
@@ -64,9 +68,13 @@ public sealed record RunFolder(string Path)
     /// one.</summary>
     public string? FindRemnant() => !Directory.Exists(Path) ? null
         : Directory.EnumerateFileSystemEntries(Path).Select(e => System.IO.Path.GetFileName(e)).Order(StringComparer.Ordinal)
-            .FirstOrDefault(e => !AtomicFolder.IsTemporary(e)
+            .FirstOrDefault(e => !AtomicFolder.IsTemporary(e) && !IsUsersLog(e)
                 && !e.StartsWith(System.IO.Path.GetFileName(Storage), StringComparison.Ordinal)
                 && new[] { Marker, Lock, Address }.All(f => System.IO.Path.GetFileName(f) != e));
+
+    /// <summary>Whether a file is one that a shell or a scheduler sends a command's output to. A run never writes one.</summary>
+    internal static bool IsUsersLog(string path) => System.IO.Path.GetExtension(path) is ".log" or ".out" or ".err"
+        || System.IO.Path.GetFileName(path) is "log" or "log.txt" or "out.txt" or "output.txt" or "stdout.txt" or "stderr.txt";
 
     // Whoever checked the name, or not: what is written and deleted there stays there.
     private static string Within(string folder, string name) =>

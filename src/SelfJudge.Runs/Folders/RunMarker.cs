@@ -80,7 +80,8 @@ public static class RunMarker
 
     private static IEnumerable<string> Strangers(RunFolder folder) => !Directory.Exists(folder.Path) ? []
         : Directory.EnumerateFileSystemEntries(folder.Path)
-            .Where(e => !Traces.Contains(Path.GetFileName(e)) && !AtomicFolder.IsTemporary(e)).Order(StringComparer.Ordinal);
+            .Where(e => !Traces.Contains(Path.GetFileName(e)) && !AtomicFolder.IsTemporary(e) && !RunFolder.IsUsersLog(e))
+            .Order(StringComparer.Ordinal);
 
     // Marks came late: before them a run's folder was known by its recipe and its lock, one of runs by its lock and what it held.
     private static bool IsOfEarlierVersion(RunFolder folder, string kind) => kind == Run

@@ -1,5 +1,7 @@
 using System.ClientModel;
 using System.ClientModel.Primitives;
+using System.Collections.Concurrent;
+using System.Net.Http.Headers;
 using System.Net.Sockets;
 using System.Text.Json;
 using Microsoft.Extensions.AI;
@@ -21,9 +23,14 @@ public sealed class ChatEndpoint : DelegatingChatClient
     private const int MaxAnswerBytes = 4 << 20;
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
 
-    // One for all: it keeps the connections. How long an answer may take is the pipeline's to say.
-    private static readonly HttpClientPipelineTransport Transport =
-        new(new HttpClient(new Bounded()) { Timeout = Timeout.InfiniteTimeSpan });
+    // A server that asks for a longer wait has a quota by the day.
+    private static readonly TimeSpan LongestWait = TimeSpan.FromMinutes(10);
+
+    // Where it does not say how long to wait: together longer than a quota by the minute.
+    private static readonly int[] QuotaSeconds = [1, 4, 15, 45, 60];
+
+    // One for all: it keeps the connections.
+    private static readonly Bounded Connections = new();
 
     private readonly JudgeEndpoint _endpoint;
     private readonly Uri _address;
@@ -31,6 +38,9 @@ public sealed class ChatEndpoint : DelegatingChatClient
 
     private ChatEndpoint(IChatClient client, JudgeEndpoint endpoint, Uri address, string? key) : base(client) =>
         (_endpoint, _address, _key) = (endpoint, address, key);
+
+    /// <summary>Says that an endpoint's quota is waited for, in words for a console.</summary>
+    public static event Action<string>? Waiting;
 
     /// <summary>A judge that asks an endpoint.</summary>
     /// <exception cref="ChatEndpointException">The environment variable of its key is not set.</exception>
@@ -44,9 +54,12 @@ public sealed class ChatEndpoint : DelegatingChatClient
             throw new ChatEndpointException(
                 $"the judge at {endpoint.Address}: there is no environment variable {endpoint.KeyEnv}, or it is empty");
         var address = new Uri(endpoint.Address);
+        // How long an answer may take is the pipeline's to say.
+        var transport = new HttpClientPipelineTransport(
+            new HttpClient(new EndpointDialect(Connections), disposeHandler: false) { Timeout = Timeout.InfiniteTimeSpan });
         // The library insists on a key; a server that asks for none takes any.
         var client = new ChatClient(endpoint.Model, new ApiKeyCredential(key ?? "none"),
-            new OpenAIClientOptions { Endpoint = address, NetworkTimeout = Patience, RetryPolicy = new Patient(), Transport = Transport });
+            new OpenAIClientOptions { Endpoint = address, NetworkTimeout = Patience, RetryPolicy = new Patient(), Transport = transport });
         return new ChatEndpoint(client.AsIChatClient(), endpoint, address, key);
     }
 
@@ -74,6 +87,8 @@ public sealed class ChatEndpoint : DelegatingChatClient
         ClientResultException { Status: 404 } =>
             $"has no {_address.AbsolutePath.TrimEnd('/')}/chat/completions, or no model '{_endpoint.Model}' (404): write the address as "
                 + $"https://HOST/v1, and the model as the server names it",
+        ClientResultException busy when AskedWait(busy.GetRawResponse()) is { } wait && wait > LongestWait =>
+            $"takes no more requests ({busy.Status}) for {wait.TotalHours:0.#} hours; try again then",
         ClientResultException { Status: 429 } =>
             $"takes no more requests (429), after {Retries} repetitions with growing pauses; try again later",
         ClientResultException { Status: >= 500 } failed =>
@@ -85,6 +100,15 @@ public sealed class ChatEndpoint : DelegatingChatClient
         OperationCanceledException or TimeoutException => $"gives no answer within {Patience.TotalSeconds:0} s",
         _ => $"answers no chat completion: {FirstLine(e)}",
     };
+
+    private static TimeSpan? AskedWait(PipelineResponse? response)
+    {
+        if (response is null || !response.Headers.TryGetValue("Retry-After", out var text)
+            || !RetryConditionHeaderValue.TryParse(text, out var after))
+            return null;
+        return after.Delta ?? (response.Headers.TryGetValue("Date", out var sent) && DateTimeOffset.TryParse(sent, out var now)
+            ? after.Date - now : null);
+    }
 
     private string Redacted(string text) => _key is null ? text : text.Replace(_key, "***", StringComparison.Ordinal);
 
@@ -114,11 +138,30 @@ public sealed class ChatEndpoint : DelegatingChatClient
     /// <summary>Too many requests and failing servers are asked again, ever later; where nobody listens, it is said at once.</summary>
     private sealed class Patient() : ClientRetryPolicy(Retries)
     {
+        // Requests that are under way together wait alike, and one of them says so.
+        private readonly ConcurrentDictionary<TimeSpan, bool> _told = [];
+
+        protected override TimeSpan GetNextDelay(PipelineMessage message, int tryCount)
+        {
+            if (message.Response is not { Status: 429 })
+                return base.GetNextDelay(message, tryCount);
+            if (tryCount == 1)
+                _told.Clear();
+            var wait = AskedWait(message.Response) is { Ticks: > 0 } asked ? asked
+                : TimeSpan.FromSeconds(QuotaSeconds[Math.Clamp(tryCount, 1, Retries) - 1]);
+            if (wait.TotalSeconds > QuotaSeconds[0] && _told.TryAdd(wait, true))
+                Waiting?.Invoke($"the judge at {message.Request.Uri?.Authority} has reached its quota: waiting {wait.TotalSeconds:0} s");
+            return wait;
+        }
+
         protected override bool ShouldRetry(PipelineMessage message, Exception? exception) =>
-            !IsNobodyThere(exception) && base.ShouldRetry(message, exception);
+            !IsHopeless(message, exception) && base.ShouldRetry(message, exception);
 
         protected override ValueTask<bool> ShouldRetryAsync(PipelineMessage message, Exception? exception) =>
-            IsNobodyThere(exception) ? ValueTask.FromResult(false) : base.ShouldRetryAsync(message, exception);
+            IsHopeless(message, exception) ? ValueTask.FromResult(false) : base.ShouldRetryAsync(message, exception);
+
+        private static bool IsHopeless(PipelineMessage message, Exception? exception) =>
+            IsNobodyThere(exception) || AskedWait(message.Response) > LongestWait;
 
         private static bool IsNobodyThere(Exception? e) =>
             e is not null && (e is SocketException { SocketErrorCode: SocketError.ConnectionRefused or SocketError.HostNotFound }

@@ -65,14 +65,19 @@ public static class DataFit
     {
         var notes = new List<FitNote>();
         var stages = recipe.Stages.Where(s => !s.Spec.IsRollout).ToList();
-        if (stages.Any(s => s.Spec.Data == StepData.Pairs || s.PolicyExamples > 0))
+        var learnsPairs = stages.Any(s => s.Spec.Data == StepData.Pairs);
+        if (learnsPairs && data.Pairs.Count - StageBatches.TeachingPairs(recipe, data, encoder).Length is > 0 and var same)
+            notes.Add(new FitNote($"{Share(same, data.Pairs.Count)} of the pairs are left out: their responses lose their end to fit into "
+                + $"{encoder.MaxLength:N0} tokens, and are then the same", true));
+        if (learnsPairs || stages.Any(s => s.PolicyExamples > 0))
         {
             var survey = new LengthSurvey(encoder, null);
             var of = Sample(data.Answers, survey.AddExample);
             var lengths = survey.Examples;
             if (lengths.Truncated > 0)
                 notes.Add(new FitNote($"{Share(lengths.Truncated, lengths.Count)} of the examples{of} have more than {lengths.Maximum:N0} "
-                    + $"tokens and lose their beginning", lengths.Truncated > WarnAbove * lengths.Count));
+                    + "tokens and lose their beginning" + (learnsPairs ? "; in pairs, long responses lose their end" : ""),
+                    lengths.Truncated > WarnAbove * lengths.Count));
             if (lengths.LastAnswerOnly > 0)
                 notes.Add(new FitNote($"{Share(lengths.LastAnswerOnly, lengths.Count)} of the examples{of} have several answers, and the "
                     + $"last one alone is learned: {encoder.Dialogue.Name} writes what stands before an answer anew when a dialogue goes "

@@ -16,7 +16,11 @@ internal sealed class StageBatches(Recipe recipe, StageRecipe stage, TrainingDat
 {
     private readonly JudgeTemplate[] _templates = [.. recipe.TemplatesOf(stage).Select(JudgeTemplate.ByName)];
     private readonly EpochOrder _answerOrder = OrderOf(recipe, data.Answers.Count, $"{stage.Name}/policy order");
-    private readonly EpochOrder _pairOrder = OrderOf(recipe, data.Pairs.Count, $"{stage.Name}/policy order");
+    private readonly Lazy<(int[] Places, EpochOrder Order)> _pairs = new(() =>
+    {
+        var places = TeachingPairs(recipe, data, encoder);
+        return (places, OrderOf(recipe, places.Length, $"{stage.Name}/policy order"));
+    });
     // A template of a principle learns that principle's own pairs.
     private readonly Dictionary<string, (IReadOnlyList<PreferenceExample> Pairs, EpochOrder Order)> _judged = recipe.TemplatesOf(stage)
         .Distinct().Select(JudgeTemplate.ByName).DistinctBy(t => t.Name).ToDictionary(t => t.Name, t =>
@@ -52,7 +56,19 @@ internal sealed class StageBatches(Recipe recipe, StageRecipe stage, TrainingDat
 
     /// <summary>The pairs of a step as the data has them.</summary>
     public IEnumerable<PreferenceExample> OfflineExamples(int step) =>
-        Enumerable.Range(0, stage.Prompts).Select(i => data.Pairs[_pairOrder[(long)step * stage.Prompts + i]]);
+        Enumerable.Range(0, stage.Prompts).Select(i => data.Pairs[_pairs.Value.Places[_pairs.Value.Order[(long)step * stage.Prompts + i]]]);
+
+    /// <summary>The places of the pairs whose responses still differ once they are cut to the model's length.</summary>
+    /// <exception cref="DataException">There is none.</exception>
+    public static int[] TeachingPairs(Recipe recipe, TrainingData data, PromptEncoder encoder)
+    {
+        var takesAll = recipe.Revision == Revisions.First || recipe.Data.WorldPairs > 0;
+        int[] places = [.. Enumerable.Range(0, data.Pairs.Count)
+            .Where(i => takesAll || !ExampleBuilder.IsSameOnceCut(encoder, data.Pairs[i]))];
+        return places.Length > 0 || data.Pairs.Count == 0 ? places : throw new DataException(
+            $"responses lose their end to fit into {encoder.MaxLength:N0} tokens, and in all {data.Pairs.Count:N0} pairs the two are then "
+            + "the same: raise model.max_length, or take shorter responses or a model with more positions");
+    }
 
     private static EpochOrder OrderOf(Recipe recipe, int count, string purpose) =>
         new(count, Seeds.Derive(recipe.Seed, purpose), reshuffles: recipe.Revision > Revisions.First);

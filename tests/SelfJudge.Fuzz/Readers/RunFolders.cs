@@ -1,7 +1,6 @@
 using System.Reflection;
 using System.Text;
 using SelfJudge.Answering;
-using SelfJudge.Client;
 using SelfJudge.Fuzz.Mutations;
 using SelfJudge.Grains.Runs;
 using SelfJudge.Modeling.Checkpoints;

@@ -5,6 +5,7 @@ using SelfJudge.Modeling.Checkpoints;
 using SelfJudge.Modeling.Decoders;
 using SelfJudge.Modeling.Files;
 using SelfJudge.Modeling.Tensors;
+using SelfJudge.Tests.Shared;
 
 namespace SelfJudge.Modeling.Tests.Checkpoints;
 
@@ -123,13 +124,15 @@ public sealed class CheckpointStoreTests : IDisposable
     }
 
     [Fact]
-    public void A_checkpoint_of_an_earlier_version_is_refused_by_its_name()
+    public void A_checkpoint_of_format_0_is_read_unless_it_has_changed()
     {
-        var store = new CheckpointStore(_folder, 2);
-        store.TakeOver();
-        Directory.CreateDirectory(Path.Combine(_folder, "step-7"));
-        Assert.Equal($"{Path.Combine(_folder, "step-7")} is a checkpoint of an earlier version of this program, which wrote folders: go "
-            + $"on with the run by that version, or delete {_folder}, and its stage begins anew",
+        var (store, step) = (new CheckpointStore(_folder, 2), Directory.CreateDirectory(Path.Combine(_folder, "step-17")).FullName);
+        foreach (var file in Directory.GetFiles(TestData.Path("stored/format-0/begun/checkpoints/step-17")))
+            File.Copy(file, Path.Combine(step, Path.GetFileName(file)));
+        var (state, load) = store.Newest(_warnings.Add)!.Value;
+        Assert.Equal(("DPO", 3, 2, 4), (state.Stage, state.StageStep, load().Lora!.Rank, load().Variance.Count));
+        File.AppendAllText(Path.Combine(step, "optimizer.safetensors"), "x");
+        Assert.Contains("step-17 is damaged: the content of optimizer.safetensors has changed",
             Assert.Throws<CheckpointException>(() => store.Newest(_warnings.Add)).Message);
     }
 

@@ -104,7 +104,7 @@ public sealed class OptionsTests
     [InlineData("--loss", "-1", "known are sigmoid, hinge and ipo")]
     [InlineData("--loss", "sigmoid,ipo", "known are sigmoid, hinge and ipo")]
     [InlineData("--loss", "sigmoid, ipo", "known are sigmoid, hinge and ipo")]
-    [InlineData("--loss", "SIGMOID", "known are sigmoid, hinge and ipo")]
+    [InlineData("--loss", "sigmoids", "known are sigmoid, hinge and ipo")]
     [InlineData("--loss", " ipo", "known are sigmoid, hinge and ipo")]
     [InlineData("--dtype", "float32", "known are f32 and bf16")]
     public void A_number_a_list_or_another_word_is_refused_with_the_words_that_are_known(string option, string word, string known) =>

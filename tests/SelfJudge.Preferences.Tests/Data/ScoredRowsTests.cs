@@ -28,7 +28,8 @@ public sealed class ScoredRowsTests : IDisposable
     [InlineData("""{"prompt_ids": [1], "chosen_ids": [2], "rejected_ids": [512]}""",
         "\"rejected_ids\" has the token 512, which is not in the model's vocabulary of 512")]
     [InlineData("""{"prompt_ids": [1], "chosen_ids": [2], "rejected_ids": "3"}""", "\"rejected_ids\" is not a list of token ids")]
-    [InlineData("""{"prompt": "a", "chosen": 1, "rejected": "b"}""", "the row has no text \"chosen\"")]
+    [InlineData("""{"prompt": "a", "chosen": 1, "rejected": "b"}""",
+        "the row has no text \"chosen\": it holds a number; write that between quotes")]
     [InlineData("[1]", "not a JSON object")]
     public void A_row_that_cannot_be_scored_is_named(string row, string message)
     {

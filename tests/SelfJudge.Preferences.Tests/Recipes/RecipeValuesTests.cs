@@ -89,10 +89,10 @@ public sealed class RecipeValuesTests
     [InlineData("stages.S.evaluate", "2", "true or false, not '2'")]
     [InlineData("stages.S.schedule", "1", "one of constant, cosine, not '1'")]
     [InlineData("stages.S.schedule", "'constant, cosine'", "one of constant, cosine, not 'constant, cosine'")]
-    [InlineData("stages.S.schedule", "Cosine", "one of constant, cosine, not 'Cosine'")]
+    [InlineData("stages.S.schedule", "Cosinus", "one of constant, cosine, not 'Cosinus'")]
     [InlineData("stages.S.loss.kind", "7", "one of sigmoid, hinge, ipo, robust, simpo, orpo, kto, distilled, not '7'")]
-    [InlineData("stages.S.triplets", "AllMatches",
-        "one of final, all-matches, champion-against-losers, first-loser, all-first-losers, not 'AllMatches'")]
+    [InlineData("stages.S.triplets", "AllMatch",
+        "one of final, all-matches, champion-against-losers, first-loser, all-first-losers, not 'AllMatch'")]
     [InlineData("evaluation.split", "0", "one of test, validation, not '0'")]
     [InlineData("sampling", "5", "a group of keys: temperature, top_p, top_k, max_new_tokens, not '5'")]
     [InlineData("data", "[]", "a group of keys: world_pairs, world, pairs,")]

@@ -1,10 +1,13 @@
 using System.Text.Json;
 using SelfJudge.Modeling.Learning.Objectives;
+using SelfJudge.Modeling.Tokenizers;
 using SelfJudge.Preferences.Data;
 using SelfJudge.Preferences.Learning;
 using SelfJudge.Preferences.Methods;
 using SelfJudge.Preferences.Recipes;
+using SelfJudge.Preferences.Templates;
 using SelfJudge.Runs.Folders;
+using SelfJudge.Runs.Planning;
 using SelfJudge.Runs.Stages;
 using SelfJudge.Tests.Shared;
 using SelfJudge.World;
@@ -80,5 +83,20 @@ public sealed class RevisionTests : IDisposable
         int[] counts = [500, 90, 5, 5, 300];
         Assert.Equal([0, 0.9, 0.05, 0.05, 0], new PartWeights { PerToken = true }.Shares(counts).Select(s => Math.Round(s, 9)));
         Assert.Equal([0, 0.5, 0.5, 0, 0], new PartWeights { Rationale = 0 }.Shares(counts).Select(s => Math.Round(s, 9)));
+    }
+
+    [Fact]
+    public void Pairs_that_are_the_same_once_cut_are_counted_and_left_out()
+    {
+        var common = string.Concat(Enumerable.Repeat("hot ", 80));
+        File.WriteAllLines(_folder.In("rows.jsonl"), Enumerable.Range(0, 20).Select(i => JsonSerializer.Serialize(
+            new { prompt = $"{i / 2}", chosen = common + "hot", rejected = i % 2 == 0 ? common + "cold" : "cold" })));
+        StageRecipe stage = new() { Method = StageMethod.Dpo, Prompts = 18 };
+        Recipe recipe = new() { Data = new() { Pairs = _folder.In("rows.jsonl") }, Stages = [stage] };
+        var (data, host) = (RecipeData.Load(recipe.Data, 1), new FakeModelHost());
+        host.Load("model");
+        var encoder = new PromptEncoder(host.EncoderOf("model").Tokenizer, DialogueTemplate.World, 64);
+        Assert.All(new StageBatches(recipe, stage, data, encoder).Offline(0), pair => Assert.NotEqual(pair.Chosen, pair.Rejected));
+        Assert.StartsWith("9 of 18 (50 %) of the pairs are left out", DataFit.Lengths(recipe, data, encoder)[0].Text);
     }
 }

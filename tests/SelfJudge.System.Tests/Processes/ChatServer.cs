@@ -30,7 +30,8 @@ internal sealed partial class ChatServer : IAsyncDisposable
     public static Task<ChatServer> PreferringLonger() => Start(r => (200, r.A.Length >= r.B.Length ? "A" : "B"));
 
     /// <param name="answer">Gives the status and, where that is 200, the text of the completion.</param>
-    public static async Task<ChatServer> Start(Func<ChatRequest, (int Status, string Text)> answer)
+    public static async Task<ChatServer> Start(Func<ChatRequest, (int Status, string Text)> answer, string? finish = "stop",
+        string? retryAfter = null)
     {
         var builder = WebApplication.CreateSlimBuilder();
         builder.Logging.ClearProviders();
@@ -46,6 +47,7 @@ internal sealed partial class ChatServer : IAsyncDisposable
                 request.Headers.Authorization);
             server.Requests.Enqueue(asked);
             var (status, text) = answer(asked);
+            request.HttpContext.Response.Headers.RetryAfter = retryAfter;
             return status != 200 ? Results.Json(new { error = new { message = text, type = "error" } }, statusCode: status)
                 : Results.Json(new
                 {
@@ -53,7 +55,7 @@ internal sealed partial class ChatServer : IAsyncDisposable
                     @object = "chat.completion",
                     created = 1_700_000_000,
                     model = (string)body["model"]!,
-                    choices = new[] { new { index = 0, message = new { role = "assistant", content = text }, finish_reason = "stop" } },
+                    choices = new[] { new { index = 0, message = new { role = "assistant", content = text }, finish_reason = finish } },
                     usage = new { prompt_tokens = 10, completion_tokens = 1, total_tokens = 11 },
                 });
         });

@@ -1,0 +1,19 @@
+namespace SelfJudge.Modeling.Native;
+
+/// <summary>Memory as Linux counts it. Every figure is null where the system does not say.</summary>
+internal static class SystemMemory
+{
+    private static readonly string[] ContainerLimits = ["/sys/fs/cgroup/memory.max", "/sys/fs/cgroup/memory/memory.limit_in_bytes"];
+
+    /// <summary>Bytes that this process can still take, by the machine's memory and its container's limit.</summary>
+    public static long? Available => ContainerLimits.Where(File.Exists)
+        .Select(file => long.TryParse(File.ReadAllText(file), out var limit) ? limit - OfProcess("RssAnon:") : null)
+        .Append(Read("/proc/meminfo", "MemAvailable:")).Min();
+
+    /// <summary>The bytes of a line of this process's status.</summary>
+    public static long? OfProcess(string key) => Read("/proc/self/status", key);
+
+    private static long? Read(string file, string key) =>
+        File.Exists(file) && File.ReadLines(file).FirstOrDefault(l => l.StartsWith(key, StringComparison.Ordinal)) is { } line
+            ? 1024 * long.Parse(line[key.Length..].Replace("kB", "", StringComparison.Ordinal)) : null;
+}

@@ -1,0 +1,60 @@
+using System.Text.RegularExpressions;
+using SelfJudge.Preferences.Settings;
+
+namespace SelfJudge.Preferences.Data;
+
+/// <summary>Which files of a folder hold its training rows.</summary>
+internal static partial class DataFolder
+{
+    private const int NamesShown = 5;
+
+    private static readonly string[] Extensions = [".jsonl", ".jsonl.gz", ".json", ".json.gz", ".parquet"], Tables = [".csv", ".tsv"];
+    private static readonly string[] Metadata = ["dataset_infos.json", "dataset_info.json", "dataset_dict.json", "state.json"];
+
+    /// <summary>The files, in ordinal order. Those that are left out are named in the report.</summary>
+    /// <exception cref="DataException">There is none.</exception>
+    public static List<string> Files(string folder, DataReport? report, int revision)
+    {
+        var all = Directory.EnumerateFiles(folder, "*", SearchOption.AllDirectories).Order(StringComparer.Ordinal).ToList();
+        var files = revision == Revisions.First ? OfFirstRevision(all) : TrainingFiles(folder, all, report);
+        return files.Count > 0 ? files : throw new DataException(all.Exists(f => RowFiles.Ends(f, ".arrow"))
+            ? $"{folder}: {RowFiles.Arrow}"
+            : $"{folder}: the folder has no file that ends with {string.Join(", ", [.. Extensions, .. Tables])}");
+    }
+
+    private static List<string> TrainingFiles(string folder, List<string> all, DataReport? report)
+    {
+        var files = all.FindAll(f => RowFiles.Ends(f, [.. Extensions, .. Tables]));
+        string Name(string file) => Path.GetRelativePath(folder, file).Replace('\\', '/');
+        void LeaveOut(string why, Predicate<string> matches, bool unlessAll)
+        {
+            var left = files.FindAll(f => matches(Name(f)));
+            if (left.Count == 0 || unlessAll && left.Count == files.Count)
+                return;
+            files = [.. files.Except(left)];
+            report?.Note($"left out as {why}: {string.Join(", ", left.Take(NamesShown).Select(Name))}"
+                + (left.Count > NamesShown ? $" and {left.Count - NamesShown} more" : ""), folder);
+        }
+        LeaveOut("hidden", name => name.Split('/').Any(part => part is ['.', ..] or "__MACOSX"), unlessAll: false);
+        LeaveOut("metadata", name => Metadata.Contains(Path.GetFileName(name)), unlessAll: false);
+        LeaveOut("validation or test data", IsHeldOut, unlessAll: true);
+        LeaveOut("tables beside JSON or Parquet", name => RowFiles.Ends(name, Tables), unlessAll: true);
+        return files;
+    }
+
+    // By the last word of the path that names a split: alpaca_eval/train.jsonl is for training.
+    private static bool IsHeldOut(string name) => Split().Matches(name).LastOrDefault() is { } split && !split.Groups["train"].Success;
+
+    private static List<string> OfFirstRevision(List<string> all)
+    {
+        static bool Begins(string file, string word) => Path.GetFileName(file).StartsWith(word, StringComparison.Ordinal);
+        var files = all.FindAll(f => Extensions.Any(e => f.EndsWith(e, StringComparison.Ordinal)));
+        var trained = files.Where(f => Begins(f, "train")).Select(Path.GetDirectoryName).ToHashSet();
+        return files.FindAll(f => !Begins(f, "test") || !trained.Contains(Path.GetDirectoryName(f)));
+    }
+
+    // The words by which Hugging Face's datasets tells splits apart.
+    [GeneratedRegex("(?<![a-z])((?<train>train(ing)?)|val(id(ation)?)?|dev|test(s|ing)?|eval(uation)?)(set|data)?(?![a-z])",
+        RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
+    private static partial Regex Split();
+}
