@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Json;
 using SelfJudge.Answering;
 using SelfJudge.Answering.Answers;
+using SelfJudge.Modeling.Files;
 using SelfJudge.Preferences.Data;
 using SelfJudge.Preferences.Judging;
 using SelfJudge.Preferences.Templates;
@@ -17,6 +18,9 @@ internal sealed class Comparison(IReadOnlyList<IReadOnlyList<Turn>> prompts, str
 {
     // Enough to fill a host's batches, few enough that little is asked twice where the process is killed.
     private const int Window = 32;
+
+    /// <summary>The same job as the first release named it.</summary>
+    public string? FirstReleaseJob { get; init; }
 
     /// <summary>What the output file holds already, without its summary. A last line cut short is cut off.</summary>
     /// <exception cref="UserError">The file belongs to another comparison, or is damaged.</exception>
@@ -34,7 +38,14 @@ internal sealed class Comparison(IReadOnlyList<IReadOnlyList<Turn>> prompts, str
             lines.RemoveAt(lines.Count - 1);
         }
         var done = lines.Select((line, i) => Check(i, line)).ToList();
-        if (whole.Length < text.Length)
+        if (done.Exists(line => line.Job != job))
+        {
+            // The first release always took the mean of both orders. Its lines hold each order, so the rule asked for can decide them.
+            done = [.. done.Select(line => ComparedPrompt.Of(line.Index, job, prompts[line.Index], new([], line.AnswerA, line.TokensA),
+                new([], line.AnswerB, line.TokensB), line.Judgment.Under(inconsistent)))];
+            AtomicFolder.WriteFile(output, string.Concat(done.Select(line => line.ToJson() + "\n")));
+        }
+        else if (whole.Length < text.Length)
             using (var file = File.OpenWrite(output))
                 file.SetLength(Encoding.UTF8.GetByteCount(whole));
         return done;
@@ -107,7 +118,7 @@ internal sealed class Comparison(IReadOnlyList<IReadOnlyList<Turn>> prompts, str
         {
             throw new UserError($"{output}:{index + 1}: not a result of 'compare': {e.Message} Name another file with --out");
         }
-        if (result.Job != job)
+        if (result.Job != job && result.Job != FirstReleaseJob)
             throw new UserError($"{output}:{index + 1}: made of other models or answers, or with another judge, template, sampling, "
                 + $"number of samples, seed or rule for inconsistent pairs; name another file with --out");
         if (index >= prompts.Count || result.Index != index || !result.Prompt.SequenceEqual(PromptTurn.Of(prompts[index])))

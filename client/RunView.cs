@@ -6,6 +6,8 @@ namespace SelfJudge.Client;
 /// <summary>Shows a run while it goes on: a live table on a terminal, a line now and then elsewhere.</summary>
 internal static class RunView
 {
+    private const string Closing = "measuring and saving its model";
+
     private static readonly TimeSpan Refresh = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan LinePeriod = TimeSpan.FromSeconds(10);
 
@@ -29,16 +31,16 @@ internal static class RunView
                 context.UpdateTarget(Table(status));
                 context.Refresh();
             }, cancellation));
-        var last = ("", DateTime.MinValue);
+        var last = (Stage: "", Step: -1, At: DateTime.MinValue);
         var told = new HashSet<string>();
         return await Poll(ask, status =>
         {
             if (!IsOver(status.State))
                 foreach (var warning in status.Message?.Split('\n').Where(told.Add) ?? [])
                     Console.WriteLine($"note: {warning}");
-            if (status.Stage == last.Item1 && DateTime.UtcNow - last.Item2 < LinePeriod)
+            if (status.Stage == last.Stage && (status.Step == last.Step || DateTime.UtcNow - last.At < LinePeriod))
                 return;
-            last = (status.Stage, DateTime.UtcNow);
+            last = (status.Stage, status.Step, DateTime.UtcNow);
             Console.WriteLine(Line(status));
         }, cancellation);
     }
@@ -60,7 +62,7 @@ internal static class RunView
         var position = s.StageSteps > 0 && s.Stages.Contains(s.Stage) ? $"{s.Stage} {s.Step}/{s.StageSteps}" : s.Stage;
         var figures = string.Join("  ", Figures(s).Select(f => $"{f.Label} {f.Value}"));
         var speed = s.TokensPerSecond > 0 ? $"  {s.TokensPerSecond:#,0} tokens/s" : "";
-        var remaining = s.SecondsLeft is { } left ? $"  {left:0} s left" : "";
+        var remaining = IsClosing(s) ? $"  {Closing}" : s.SecondsLeft is { } left ? $"  {left:0} s left" : "";
         return $"{s.Seconds,6:0} s  {position,-24} {figures}{speed}{remaining}";
     }
 
@@ -83,12 +85,14 @@ internal static class RunView
             table.AddRow($"[bold]{Markup.Escape(s.Stage)}[/]", "", "", "");
         var t = s.Triplets;
         return table.Caption($"{s.State.ToString().ToLowerInvariant()} · {s.Seconds:0} s"
-            + (s.SecondsLeft is { } left ? $" · {left:0} s left in this stage" : "")
+            + (IsClosing(s) ? $" · {Closing}" : s.SecondsLeft is { } left ? $" · {left:0} s left in this stage" : "")
             + (s.TokensPerSecond > 0 ? $" · {s.TokensPerSecond:#,0} tokens/s" : "")
             + (t.Made > 0 ? $" · triplets: {t.Trained} trained, {t.IdenticalSkipped} identical, "
                 + $"{(t.InconsistentSkipped > 0 ? $"{t.InconsistentSkipped} inconsistent, " : "")}{t.StaleRefused} stale" : "")
             + (s.Message is null ? "" : $" · {Markup.Escape(s.Message.Replace("\n", " · ", StringComparison.Ordinal))}"));
     }
+
+    private static bool IsClosing(RunStatus s) => !IsOver(s.State) && s.Stages.Contains(s.Stage) && s.Step > 0 && s.Step == s.StageSteps;
 
     private static bool IsLive => AnsiConsole.Profile.Capabilities.Interactive && !Console.IsOutputRedirected;
 

@@ -77,7 +77,7 @@ internal sealed class Session : IAsyncDisposable
             cluster = cluster with { Store = server with { Certificates = credentials as ClusterCertificates } };
         try
         {
-            await Probe(cluster, credentials, patience.Token);
+            cluster = cluster with { ClusterId = await Probe(cluster, credentials, patience.Token) };
         }
         catch (Exception e) when (e is SocketException or OperationCanceledException)
         {
@@ -106,16 +106,19 @@ internal sealed class Session : IAsyncDisposable
                 client.UseStaticClustering(cluster.Gateway!);
         });
         var host = builder.Build();
+        // The client's own start is slow on a busy machine, and is not the silo's silence.
+        var grains = host.Services.GetRequiredService<IGrainFactory>();
+        using var answering = new CancellationTokenSource(Patience);
         try
         {
-            await host.StartAsync(patience.Token);
+            await host.StartAsync(answering.Token);
         }
         catch (Exception e) when (e is OrleansException or OperationCanceledException or SocketException or AuthenticationException)
         {
             host.Dispose();
             throw e is AuthenticationException ? new UserError(e.Message) : NoAnswer(cluster, e);
         }
-        return new Session(host.Services.GetRequiredService<IGrainFactory>(), null, host, null);
+        return new Session(grains, null, host, null);
     }
 
     /// <summary>Connects to a named cluster, to have it execute a run in <paramref name="folder"/>: on a silo that sees it too, if there is
@@ -155,15 +158,15 @@ internal sealed class Session : IAsyncDisposable
         return server;
     }
 
-    // The Orleans client takes its time over a port where nobody listens; a plain connection tells at once.
-    private static async Task Probe(ClusterAddress cluster, Credentials credentials, CancellationToken cancellation)
+    // The Orleans client takes its time over a port where nobody listens; a plain connection tells at once. Returns the cluster's id.
+    private static async Task<string> Probe(ClusterAddress cluster, Credentials credentials, CancellationToken cancellation)
     {
         if (cluster.Store is { } store)
         {
             await store.Try(cancellation);
-            return;
+            return cluster.ClusterId;
         }
-        await credentials.Try(cluster.Gateway!, cancellation);
+        return await ClusterIdQuery.Ask(cluster.Gateway!, credentials, cancellation) ?? cluster.ClusterId;
     }
 
     private static UserError NoAnswer(ClusterAddress cluster, Exception e) =>

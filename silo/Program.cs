@@ -75,9 +75,12 @@ command.SetAction(async (parse, cancellation) =>
         Console.WriteLine($"clients find the cluster by --cluster {store.AddressOf(o.ClusterId)}");
     var stopped = server.WaitForShutdownAsync(cancellation);
     // Only the end of its process frees a device that hangs; where there are other silos, they can then do its work.
-    if (await Task.WhenAny(stopped, (o.Store is null ? null : server.DeviceHung) ?? stopped) != stopped)
+    var first = await Task.WhenAny(stopped, (o.Store is null ? null : server.DeviceHung) ?? stopped, server.Forgotten ?? stopped);
+    if (first != stopped)
     {
-        await Console.Error.WriteLineAsync($"the device of model host {o.ModelHost!.Name} hangs: this silo ends, and others do its work");
+        await Console.Error.WriteLineAsync(first == server.Forgotten
+            ? $"the {o.Store!.Product} at {o.Store.Address} no longer lists this silo, which ends: start it again, and 'resume' its runs"
+            : $"the device of model host {o.ModelHost!.Name} hangs: this silo ends, and others do its work");
         Termination.EndNow(CommandLineProgram.Failed);
     }
     await stopped;

@@ -1,6 +1,4 @@
 using System.CommandLine;
-using System.IO.Hashing;
-using System.Text;
 using System.Text.Json;
 using SelfJudge.Answering;
 using SelfJudge.Answering.Answers;
@@ -167,8 +165,8 @@ internal static class CompareCommand
             _submissions = [.. sides.Zip(sampling, (s, o) => (s.Model, o))
                 .Select((s, i) => s.Model is null ? null
                 : new Submission(prompts, s.Model, s.o!, samples, seed, priors[i], AnswersOf(output, "ab"[i])))];
-            var job = Convert.ToHexStringLower(XxHash64.Hash(
-                Encoding.UTF8.GetBytes(JsonSerializer.Serialize(
+            var answers = sides.Select(s => s.Model is null ? s.AnswersTo(prompts).Select(x => x.Answer) : []).ToList();
+            var job = Answerer.HashOf(JsonSerializer.Serialize(
                 new
                 {
                     A = sides[0].Name,
@@ -177,10 +175,19 @@ internal static class CompareCommand
                     Models = judge.Source.IsModel ? judge.Source.Models.Select(c => c.Id) : null,
                     Templates = judge.Templates.Select(Answerer.ContentOf),
                     Inconsistent = $"{inconsistent}",
-                    Answers = sides.Select(s => s.Model is null ? s.AnswersTo(prompts).Select(x => x.Answer) : []),
+                    Answers = answers,
                     Jobs = _submissions.Select(s => s?.Job)
-                }))));
-            _comparison = new Comparison(prompts, job, inconsistent, output);
+                }));
+            var earlier = Answerer.HashOf(JsonSerializer.Serialize(new
+            {
+                A = sides[0].Name,
+                B = sides[1].Name,
+                judge.Name,
+                judge.Templates,
+                Answers = answers,
+                Jobs = _submissions.Select(s => s?.FirstReleaseJob),
+            }));
+            _comparison = new Comparison(prompts, job, inconsistent, output) { FirstReleaseJob = earlier };
         }
 
         /// <summary>Returns what it came to; null where it was cancelled.</summary>

@@ -39,7 +39,7 @@ internal static class RunsCommands
     {
         await using var session = await Session.Connect(cluster);
         return (await session.Grains.GetGrain<IClusterGrain>(0).Runs()).Select(r =>
-            (string[])[r.RunId, r.Name, Word(r.State), r.Stage, r.StageSteps > 0 ? $"{r.Step}/{r.StageSteps}" : ""]);
+            (string[])[r.RunId, r.Name, StateOf(r), r.Stage, r.StageSteps > 0 ? $"{r.Step}/{r.StageSteps}" : ""]);
     }
 
     // One run that cannot be read does not hide the others.
@@ -102,7 +102,7 @@ internal static class RunsCommands
         try
         {
             await using var connection = await RunConnection.Open(folder, null);
-            return Word((await connection.GetStatus()).State);
+            return StateOf(await connection.GetStatus());
         }
         catch (Exception e) when (e is UserError or OrleansException or TimeoutException)
         {
@@ -160,6 +160,10 @@ internal static class RunsCommands
         });
         return command;
     }
+
+    private static string StateOf(RunStatus status) =>
+        status is { State: RunState.Running, Message: { } said } && said.StartsWith("waiting for ", StringComparison.Ordinal) ? said
+            : Word(status.State);
 
     private static string Word(RunState state) => state.ToString().ToLowerInvariant();
 

@@ -17,7 +17,7 @@ internal static class SubmitCommand
         var prompts = new Argument<string>("prompts")
         {
             Description =
-            "JSON Lines, each with a \"prompt\": a string, or a list of {role, content}."
+            "JSON Lines, each with a \"prompt\": a string, or a list of {role, content}. An \"id\" is copied to its result."
         };
         var samples = CommonOptions.Samples("Completions per prompt.", 16);
         var model = new Option<string?>("--model")
@@ -54,7 +54,8 @@ internal static class SubmitCommand
             var called = cluster.Resolve(parse);
             var computing = device.Resolve(parse, called);
             var file = OutputFile.Check(parse.GetValue(output)!, parse.GetValue(prompts));
-            var batch = PreferenceFiles.ReadPrompts(parse.GetValue(prompts)!).ToList();
+            var rows = PreferenceFiles.ReadPromptsWithIds(parse.GetValue(prompts)!);
+            var batch = rows.Select(r => r.Prompt).ToList();
             var resolved = NamedModel.Resolve(parse.GetValue(model), parse.GetValue(template), parse.GetValue(judgeTemplate));
             resolved.CheckRoles(batch);
             var settings = sampling.Resolve(parse, resolved.Sampling);
@@ -62,7 +63,8 @@ internal static class SubmitCommand
                 await Console.Error.WriteLineAsync($"warning: {cut.Count} prompts are too long for the model and lose their beginning: "
                     + $"index {string.Join(", ", cut.Take(5))}{(cut.Count > 5 ? ", …" : "")}");
             var submission = new Submission(batch, resolved, settings, parse.GetValue(samples),
-                parse.GetValue(sampling.Seed), prior.Resolve(parse, resolved), file);
+                parse.GetValue(sampling.Seed), prior.Resolve(parse, resolved), file)
+            { Ids = [.. rows.Select(r => r.Id)] };
             return await Run(submission, batch.Count, file, resolved.Name, called, computing,
                 parse.GetValue(CommandLineProgram.Verbose), cancellation);
         });

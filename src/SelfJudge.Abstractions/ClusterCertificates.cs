@@ -104,7 +104,7 @@ public sealed class ClusterCertificates : Credentials
         });
     }
 
-    private protected override async Task Try(Stream connection, EndPoint silo, CancellationToken cancellation)
+    private protected override async Task Try(Stream connection, EndPoint silo, Func<Stream, Task> talk, CancellationToken cancellation)
     {
         await using var tls = new SslStream(connection);
         try
@@ -116,6 +116,7 @@ public sealed class ClusterCertificates : Credentials
             throw new AuthenticationException($"whoever listens at {silo} is no silo of the cluster that {_file} is for: {e.Message}", e);
         }
         await HearWelcome(tls, silo, cancellation);
+        await talk(tls);
     }
 
     private async Task HearWelcome(Stream input, EndPoint? silo, CancellationToken cancellation)

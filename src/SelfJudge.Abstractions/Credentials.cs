@@ -26,12 +26,15 @@ public abstract class Credentials
     /// <summary>Makes sure that a silo listens somewhere, and that it and we take each other's.</summary>
     /// <exception cref="SocketException">Nobody listens there.</exception>
     /// <exception cref="AuthenticationException">Whoever listens there shows others, or refuses ours.</exception>
-    public async Task Try(IPEndPoint silo, CancellationToken cancellation)
+    public Task Try(IPEndPoint silo, CancellationToken cancellation) => Try(silo, _ => Task.CompletedTask, cancellation);
+
+    /// <summary>The same, and then <paramref name="talk"/> has the connection.</summary>
+    internal async Task Try(IPEndPoint silo, Func<Stream, Task> talk, CancellationToken cancellation)
     {
         using var connection = new TcpClient(silo.AddressFamily);
         await connection.ConnectAsync(silo, cancellation);
-        await Try(connection.GetStream(), silo, cancellation);
+        await Try(connection.GetStream(), silo, talk, cancellation);
     }
 
-    private protected abstract Task Try(Stream connection, EndPoint silo, CancellationToken cancellation);
+    private protected abstract Task Try(Stream connection, EndPoint silo, Func<Stream, Task> talk, CancellationToken cancellation);
 }

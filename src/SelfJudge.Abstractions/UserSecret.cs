@@ -79,8 +79,11 @@ public sealed class UserSecret : Credentials
         await next(connection);
     });
 
-    private protected override Task Try(Stream connection, EndPoint silo, CancellationToken cancellation) =>
-        Introduce(connection, connection, silo, cancellation);
+    private protected override async Task Try(Stream connection, EndPoint silo, Func<Stream, Task> talk, CancellationToken cancellation)
+    {
+        await Introduce(connection, connection, silo, cancellation);
+        await talk(connection);
+    }
 
     // Each side sends a number that is used once; then the caller proves that he has the secret, and then the silo.
     private async Task Introduce(Stream input, Stream output, EndPoint? silo, CancellationToken cancellation)

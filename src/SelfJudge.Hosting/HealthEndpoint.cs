@@ -2,6 +2,7 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using SelfJudge.Hosting.Access;
+using SelfJudge.Hosting.Clustering;
 using SelfJudge.Modeling.Hosting;
 
 namespace SelfJudge.Hosting;
@@ -27,6 +28,7 @@ internal static class HealthEndpoint
         {
             status = word,
             model_host = status is null ? null : app.Services.GetRequiredService<IModelHost>().Name,
+            store = app.Services.GetService<StoreWatch>() is { } watch ? watch.IsAway ? "away" : "answers" : null,
             queue_length = status?.QueueLength,
             busy_seconds = busy,
             last_batch_finished_seconds_ago = idle,

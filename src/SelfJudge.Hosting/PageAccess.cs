@@ -52,7 +52,8 @@ internal static class PageAccess
         builder.Services.AddSingleton(tokens);
         // Whoever comes without a token is asked for one: that is nothing to log.
         builder.Logging.AddFilter(typeof(TokenAuthentication).FullName, LogLevel.Warning);
-        builder.Services.AddAuthentication(TokenAuthentication.Name)
+        // AddAuthentication would bring data protection too, which tokens do not need and which writes keys into the home folder.
+        new AuthenticationBuilder(builder.Services.AddWebEncoders().AddAuthenticationCore(o => o.DefaultScheme = TokenAuthentication.Name))
             .AddScheme<AuthenticationSchemeOptions, TokenAuthentication>(TokenAuthentication.Name, null);
         builder.Services.ConfigureHttpJsonOptions(json =>
         {

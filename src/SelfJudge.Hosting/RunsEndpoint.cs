@@ -23,6 +23,8 @@ internal static partial class RunsEndpoint
             return;
         app.MapPost("/runs", (NewRun run, HttpContext context, IGrainFactory grains, ILogger<NewRun> audit) =>
             Answer(() => Begin(run, CallerOf(context), grains, audit))).Needs(AccessRole.Submit, options);
+        foreach (var path in new[] { "/runs", "/api/runs" })
+            app.MapGet(path, (IGrainFactory grains) => Answer(() => List(grains))).Needs(AccessRole.Look, options);
         app.MapGet("/runs/{run}", (string run, IGrainFactory grains) =>
             Answer(() => Show(run, grains))).Needs(AccessRole.Look, options);
         app.MapPost("/runs/{run}/cancel", (string run, HttpContext context, IGrainFactory grains, ILogger<NewRun> audit) =>
@@ -41,18 +43,23 @@ internal static partial class RunsEndpoint
     private static async Task<IResult> Show(string run, IGrainFactory grains)
     {
         var status = await grains.GetGrain<IRunGrain>(run).GetStatus();
-        return status.Folder.Length == 0 ? Results.NotFound() : Results.Json(new
-        {
-            run,
-            state = $"{status.State}".ToLowerInvariant(),
-            folder = status.Folder,
-            stage = status.Stage,
-            step = status.Step,
-            steps = status.StageSteps,
-            metrics = status.Metrics,
-            message = status.Message,
-        });
+        return status.Folder.Length == 0 ? Results.NotFound() : Results.Json(Described(status));
     }
+
+    private static async Task<IResult> List(IGrainFactory grains) =>
+        Results.Json((await grains.GetGrain<IClusterGrain>(0).Runs()).Select(Described));
+
+    private static object Described(RunStatus status) => new
+    {
+        run = status.RunId,
+        state = $"{status.State}".ToLowerInvariant(),
+        folder = status.Folder,
+        stage = status.Stage,
+        step = status.Step,
+        steps = status.StageSteps,
+        metrics = status.Metrics,
+        message = status.Message,
+    };
 
     private static async Task<IResult> Cancel(string run, Caller caller, IGrainFactory grains, ILogger audit)
     {

@@ -90,8 +90,9 @@ public sealed class SelfJudgeServer : IAsyncDisposable
         StoreWatch? storeWatch = null;
         if (options.LogToConsole)
             builder.Logging.AddSimpleConsole(c => (c.SingleLine, c.ColorBehavior) = (true, LoggerColorBehavior.Disabled))
-                .AddFilter((category, level) => level >= LogLevel.Warning && storeWatch?.Lets(category) != false)
-                .AddFilter("SelfJudge", LogLevel.Information);
+                .AddFilter(level => level >= LogLevel.Warning).AddFilter("SelfJudge", LogLevel.Information)
+                .ClearProviders().Services.AddSingleton<ILoggerProvider>(s =>
+                    new OutageLogFilter(ActivatorUtilities.CreateInstance<ConsoleLoggerProvider>(s), () => storeWatch));
         if (options.ModelHost is { } modelHost)
         {
             builder.Services.AddSingleton(s => new ModelHost(modelHost, s.GetRequiredService<TimeProvider>()));
@@ -108,6 +109,7 @@ public sealed class SelfJudgeServer : IAsyncDisposable
         {
             builder.Services.Configure<HostOptions>(o => o.ShutdownTimeout = OrderedEnd);
             builder.Services.AddHostedService<RunWatch>();
+            builder.Services.AddSingleton<MembershipWatch>().AddHostedService(s => s.GetRequiredService<MembershipWatch>());
             builder.Services.AddSingleton(store).AddSingleton<StoreWatch>().AddHostedService(s => s.GetRequiredService<StoreWatch>());
         }
         builder.Services.AddOpenTelemetry().WithMetrics(m =>
@@ -142,6 +144,9 @@ public sealed class SelfJudgeServer : IAsyncDisposable
     /// <summary>Ends when the device of the model host hangs, which only the end of the process helps. Null without a model host.</summary>
     public Task? DeviceHung => _app.Services.GetService<HostWatch>()?.Hung;
 
+    /// <summary>Ends when the cluster's store no longer lists this silo, which then has to start anew. Null without a store.</summary>
+    public Task? Forgotten => _app.Services.GetService<MembershipWatch>()?.Forgotten;
+
     /// <summary>Ends when it is cancelled, and everything has been stopped.</summary>
     public Task WaitForShutdownAsync(CancellationToken cancellation) => _app.WaitForShutdownAsync(cancellation);
 
@@ -172,7 +177,9 @@ public sealed class SelfJudgeServer : IAsyncDisposable
         }
         silo.AddSelfJudgeGrains(options.ModelHost?.Name);
         silo.AddDashboard();
-        CredentialsGate.Configure(silo, options.Credentials!);
+        // Beside a model host that keeps every core busy, a turn of a second is nothing to warn of.
+        silo.Configure<SchedulingOptions>(o => o.TurnWarningLengthThreshold = TimeSpan.FromSeconds(10));
+        CredentialsGate.Configure(silo, options.Credentials!, options.ClusterId);
         if (options.Roots is { } roots)
             silo.AddIncomingGrainCallFilter(new RootsFilter(roots));
         silo.Configure<ClusterOptions>(o => (o.ClusterId, o.ServiceId) = (options.ClusterId, options.ClusterId));

@@ -30,6 +30,20 @@ public sealed class ComparisonTests : IDisposable
         return finished;
     }
 
+    [Theory]
+    [InlineData(InconsistentPairs.Mean, "a")]
+    [InlineData(InconsistentPairs.Tie, "tie")]
+    public void Lines_of_the_first_release_are_decided_by_the_rule_asked_for(InconsistentPairs rule, string winner)
+    {
+        System.IO.File.WriteAllText(File, """
+            {"index":0,"job":"old","prompt":[{"role":"user","content":"one ?"}],"answer_a":"x","answer_b":"y","tokens_a":2,"tokens_b":null,
+            "winner":"a","score_a":0.6,"score_b":0.4,"orders_agree":false,
+            "judgments":[{"principle":null,"forward":{"a":0.9,"b":0.1},"swapped":{"a":0.7,"b":0.3}}],"unreadable":[]}
+            """.ReplaceLineEndings("") + "\n");
+        Assert.Equal(winner, Assert.Single(new Comparison(Prompts, "job", rule, File) { FirstReleaseJob = "old" }.ReadDone()).Winner);
+        Assert.Equal(winner, Assert.Single(new Comparison(Prompts, "job", rule, File).ReadDone()).Winner);
+    }
+
     [Fact]
     public async Task Every_pair_is_a_line_in_the_order_of_the_prompts_and_is_read_as_it_was_written()
     {

@@ -27,6 +27,7 @@ public sealed class RunViewTests
             TokensPerSecond = 1500.2,
             SecondsLeft = 60.6,
         }));
+        Assert.EndsWith("  measuring and saving its model", RunView.Line(status with { Step = 9, SecondsLeft = 0 }));
         Assert.StartsWith("    12 s  evaluation", RunView.Line(status with { Stage = "evaluation" }));
     }
 

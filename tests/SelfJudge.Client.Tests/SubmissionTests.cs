@@ -4,6 +4,7 @@ using SelfJudge.Answering;
 using SelfJudge.Answering.Answers;
 using SelfJudge.Answering.Models;
 using SelfJudge.Modeling.Hosting;
+using SelfJudge.Preferences.Data;
 using SelfJudge.Preferences.Judging;
 using SelfJudge.Preferences.Sampling;
 using SelfJudge.Preferences.Templates;
@@ -33,6 +34,33 @@ public sealed class SubmissionTests : IDisposable
         ulong seed = 1, int samples = 2, IReadOnlyList<IReadOnlyList<Turn>>? prompts = null, SubmittedModel? model = null,
         MatchPrior? prior = null) =>
         new(prompts ?? Prompts, model ?? Model, new SamplingOptions(0.7), samples, seed, prior ?? new(), File);
+
+    [Fact]
+    public void A_file_of_the_first_release_is_gone_on_with_by_its_template()
+    {
+        // As the console of 1d5caf6 wrote it.
+        System.IO.File.WriteAllText(File, """
+            {"index":0,"job":"2d56d371ead40867","prompt":[{"role":"user","content":"Hi"}],"answer":"User","winner":0,"completions":[
+            {"text":"User","seed":5306268525326400575,"finish":"length","tokens":2,"log_prob":-0.18}],"seeding":[0],"matches":[]}
+            """.ReplaceLineEndings("") + "\n");
+        Submission By(string template, ulong seed) => new([[new Turn(Role.User, "Hi")]],
+            Model with { Name = "/tmp/llama", Chain = [new ModelReference("id", "/tmp/llama", null, null, template)] },
+            new SamplingOptions { MaxNewTokens = 2 }, 1, seed, new(), File);
+        Assert.Equal("User", Assert.Single(By("paper", 1).ReadDone()).Answer);
+        Assert.Contains("go on with --template paper", Assert.Throws<UserError>(By("auto", 1).ReadDone).Message);
+        Assert.Contains("another model", Assert.Throws<UserError>(By("paper", 2).ReadDone).Message);
+    }
+
+    [Fact]
+    public async Task A_result_keeps_the_id_of_its_prompt()
+    {
+        System.IO.File.WriteAllLines(_folder.In("in.jsonl"),
+            ["""{"prompt":"a","id":9007199254740993}""", """{"prompt":"b"}""", """{"id":"007","prompt":"c"}"""]);
+        var rows = PreferenceFiles.ReadPromptsWithIds(_folder.In("in.jsonl"));
+        var submission = new Submission(Prompts, Model, new(), 2, 1, new(), File) { Ids = [.. rows.Select(r => r.Id)] };
+        await submission.Run(_cluster.Grains, 0, _ => { }, CancellationToken.None);
+        Assert.Equal(["9007199254740993", null, "\"007\""], submission.ReadDone().Select(r => r.Id?.GetRawText()));
+    }
 
     [Fact]
     public async Task A_prior_goes_with_every_prompt_and_is_part_of_the_job()

@@ -23,6 +23,28 @@ public sealed class AccessTests : IDisposable
     }
 
     [Fact]
+    public async Task Silent_connections_keep_nobody_out_and_a_gateway_names_its_cluster()
+    {
+        await using var redis = await Redis.Start(_folder);
+        await using var silo = await Silo.Start(_folder, [.. redis.Cluster("ours"), "--no-model-host"]);
+        var silent = Enumerable.Range(0, 800).Select(_ => new TcpClient()).ToList();
+        try
+        {
+            foreach (var connection in silent)
+                await connection.ConnectAsync(IPEndPoint.Parse(silo.Gateway));
+            // The oldest is closed for the newer ones, before the ten seconds that each has.
+            await Task.WhenAny(silent[0].GetStream().CopyToAsync(Stream.Null)).WaitAsync(TimeSpan.FromSeconds(8));
+            var listed = await _folder.Client("cluster", "status", "--cluster", silo.Gateway);
+            Assert.True(listed.ExitCode == 0, $"{listed}");
+        }
+        finally
+        {
+            silent.ForEach(connection => connection.Dispose());
+        }
+        await silo.AssertEndsWhenTerminated();
+    }
+
+    [Fact]
     public async Task Another_user_of_the_machine_can_neither_call_a_silo_nor_join_it()
     {
         await using var silo = await Silo.Start(_folder, "--no-model-host");

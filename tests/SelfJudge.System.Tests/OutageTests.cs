@@ -67,6 +67,26 @@ public sealed class OutageTests(UninterruptedRun uninterrupted) : IDisposable
     }
 
     [Fact(Explicit = true)]
+    public async Task A_run_says_that_it_waits_for_a_host_and_a_silo_ends_when_its_redis_comes_back_empty()
+    {
+        await using var redis = await Redis.Start(_folder);
+        await using var coordinating = await Silo.Start(_folder, [.. redis.Cluster("ours"), "--no-model-host"]);
+        await using var hosting = await Silo.Start(_folder, redis.Cluster("ours"));
+        await using var client = Train(redis);
+        await client.Until(() => SmallRun.NewestCheckpoint(Run) > 2, "a checkpoint");
+        await hosting.Kill();
+        await client.Line("note: waiting for a model host");
+        Assert.Contains("waiting for a model host", (await _folder.Client("show", Run)).Output);
+
+        await redis.Process.Kill();
+        Directory.Delete(_folder["appendonlydir"], recursive: true);
+        await redis.StartAgain();
+        var ended = await coordinating.Process.End();
+        Assert.Equal(1, ended.ExitCode);
+        Assert.StartsWith($"the Redis at {redis.Address} no longer lists this silo", ended.Errors);
+    }
+
+    [Fact(Explicit = true)]
     public async Task All_silos_are_replaced_one_after_another_under_a_run()
     {
         await using var redis = await Redis.Start(_folder);

@@ -70,6 +70,7 @@ public sealed class PagesTests : IDisposable
         var run = (string)JsonNode.Parse(text)!["run"]!;
         Assert.StartsWith("first-", run, StringComparison.Ordinal);
         Assert.Equal("running", (string)JsonNode.Parse(await Get(Ann, $"runs/{run}"))!["state"]!);
+        Assert.Equal(run, (string)Assert.Single(JsonNode.Parse(await Get(Ann, "api/runs"))!.AsArray())!["run"]!);
 
         (status, text) = await Post(Bob, "runs", New("second"));
         Assert.Equal((HttpStatusCode.Forbidden, $"bob may have 1 runs under way at once, and has them: {run}\n"), (status, text));

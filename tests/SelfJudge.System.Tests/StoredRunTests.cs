@@ -41,6 +41,7 @@ public sealed class StoredRunTests : IDisposable
         await Succeed("generate", "what is hot ?", "--model", "run");
         await Succeed("convert", "--model", "run", "--merge", "--dtype", "BF16", "--max-shard-size", "9000", "--out", "merged");
         Assert.True(File.Exists(_folder["merged/model.safetensors.index.json"]));
+        Assert.Contains("judge: ./merged", (await Succeed("recipes", "validate", "smoke", "--set", "evaluation.judge=merged")).Output);
     }
 
     [Fact]

@@ -21,6 +21,18 @@ internal sealed class Answerer(SubmittedModel model, SamplingOptions sampling, i
         + (prior.IsUsed ? JsonSerializer.Serialize(
             new { prior, Reference = prior.Of == PriorModel.Reference ? model.Reference[^1].Id : null }) : ""));
 
+    /// <summary>The job as the first release named it. Null with a prior, which that release did not have.</summary>
+    /// <param name="template">A dialogue template in place of the model's.</param>
+    public string? FirstReleaseJob(string? template = null) => prior.IsUsed ? null : HashOf(JsonSerializer.Serialize(new
+    {
+        model.Name,
+        JudgeTemplates = model.JudgeTemplates.Select(ContentOf),
+        DialogueTemplate = template ?? model.Chain[^1].DialogueTemplate,
+        sampling,
+        samples,
+        seed,
+    }));
+
     public static string HashOf(string text) => Convert.ToHexStringLower(XxHash64.Hash(Encoding.UTF8.GetBytes(text)));
 
     /// <summary>A file with a judge template is what stands in it: changed, it makes other results.</summary>

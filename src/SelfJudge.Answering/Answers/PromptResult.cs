@@ -34,6 +34,10 @@ internal sealed record PromptResult(int Index, string Job, IReadOnlyList<PromptT
     /// <summary>The same for a file that holds one object.</summary>
     public static readonly JsonSerializerOptions IndentedJson = new(Json) { WriteIndented = true };
 
+    /// <summary>The prompt's own id, as its row has it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public JsonElement? Id { get; init; }
+
     public static PromptResult Of(string job, IReadOnlyList<Turn> prompt, PromptOutcome outcome) => new(
         outcome.Index, job, PromptTurn.Of(prompt), outcome.Champion.Text, outcome.Bracket.Champion,
         [.. outcome.Completions.Select(CompletionResult.Of)],

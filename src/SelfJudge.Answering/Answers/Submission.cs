@@ -22,6 +22,12 @@ internal sealed class Submission(IReadOnlyList<IReadOnlyList<Turn>> prompts, Sub
     /// <summary>The same in every line of its file.</summary>
     public string Job => _answerer.Job;
 
+    /// <summary>What stands in its place in lines that the first release wrote.</summary>
+    public string? FirstReleaseJob => _answerer.FirstReleaseJob();
+
+    /// <summary>The ids that the user gave to prompts, in their order; empty where there are none.</summary>
+    public IReadOnlyList<JsonElement?> Ids { get; init; } = [];
+
     /// <summary>Results that the output file holds already. A last line cut short is cut off.</summary>
     /// <exception cref="UserError">The file belongs to another submission, or is damaged.</exception>
     public IReadOnlyList<PromptResult> ReadDone() => [.. StreamDone()];
@@ -56,7 +62,7 @@ internal sealed class Submission(IReadOnlyList<IReadOnlyList<Turn>> prompts, Sub
                 throw new UserError($"prompt {index} failed: {e.Message}\nthe "
                     + $"{index} before it are in {output}; the same command goes on from there");
             }
-            await file.WriteLineAsync(result.ToJson());
+            await file.WriteLineAsync((result with { Id = Ids.ElementAtOrDefault(index) }).ToJson());
             await file.FlushAsync(cancellation);
             finished(result);
         }
@@ -85,9 +91,12 @@ internal sealed class Submission(IReadOnlyList<IReadOnlyList<Turn>> prompts, Sub
         {
             throw new UserError($"{output}:{index + 1}: not a result of 'submit': {e.Message} Name another file with --out");
         }
-        if (result.Job != Job)
-            throw new UserError($"{output}:{index + 1}: made with another model, template, sampling, number of samples, prior or seed; "
-                + $"name another file with --out");
+        // The first release put a built-in template in the place of a model's own, and one file must not mix the two.
+        if (result.Job != Job && result.Job != FirstReleaseJob)
+            throw new UserError($"{output}:{index + 1}: made with "
+                + (DialogueTemplate.BuiltIn.FirstOrDefault(t => _answerer.FirstReleaseJob(t.Name) == result.Job) is { } earlier
+                    ? $"the dialogue template {earlier.Name}; go on with --template {earlier.Name}, or "
+                    : "another model, template, sampling, number of samples, prior or seed; ") + "name another file with --out");
         if (index >= prompts.Count || result.Index != index || !result.Prompt.SequenceEqual(PromptTurn.Of(prompts[index])))
             throw new UserError($"{output}:{index + 1}: belongs to other prompts than those submitted; name another file with --out");
         return result;

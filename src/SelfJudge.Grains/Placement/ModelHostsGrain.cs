@@ -17,7 +17,8 @@ public sealed class ModelHostsGrain(IClusterMembershipService membership, TimePr
         // On the silo where this grain is, so that each host is counted once.
         _meter.CreateObservableGauge("model_host/state", () => _roster.At(time.GetUtcNow()).Select(h =>
             new Measurement<int>(1, KeyValuePair.Create<string, object?>("host", h.Name),
-                KeyValuePair.Create<string, object?>("state", $"{h.State}".ToLowerInvariant()))));
+                KeyValuePair.Create<string, object?>("state", $"{h.State}".ToLowerInvariant()))),
+            description: "1 for the state that each model host is in.");
         return Task.CompletedTask;
     }
 

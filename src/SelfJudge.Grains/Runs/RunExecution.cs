@@ -49,6 +49,8 @@ internal sealed partial class RunExecution(string runId, RunRequest request, Rec
     private (long At, int Step, long Tokens) _mark;
     private double _tokensPerSecond, _secondsPerStep;
 
+    public const string NoModelHost = "waiting for a model host that sees the run's folder";
+
     public RunRequest Request => request;
     public Recipe Recipe => recipe;
     public bool IsOver { get; set; }
@@ -59,6 +61,9 @@ internal sealed partial class RunExecution(string runId, RunRequest request, Rec
 
     /// <summary>Whether it has come to a stage or, after an interruption, is to.</summary>
     public bool IsUnderWay { get; private set; } = interruption is not null;
+
+    /// <summary>What it lacks to go on, in words for its status; null where it lacks nothing.</summary>
+    public string? Awaited { get; set; }
 
     /// <summary>Whether it has made a step.</summary>
     public bool HasAdvanced { get; private set; }
@@ -170,6 +175,7 @@ internal sealed partial class RunExecution(string runId, RunRequest request, Rec
             var silo = home ?? await RunHome.FindTrainer(request, grains);
             if (silo is null && !IsUnderWay)
                 throw new RunFolderException($"no silo with a model host sees the run's folder {request.Folder}: start one that does");
+            Awaited = silo is null ? NoModelHost : null;
             if (silo is not null)
             {
                 RequestContext.Set(IPlacementDirector.PlacementHintKey, silo);
@@ -214,7 +220,8 @@ internal sealed partial class RunExecution(string runId, RunRequest request, Rec
             SecondsLeft = left,
             Metrics = _last?.Metrics ?? new Dictionary<string, double>(),
             Triplets = triplets,
-            Message = message ?? (_warnings.Count == 0 ? null : string.Join('\n', _warnings)),
+            Message = message ?? (state == RunState.Running ? Awaited : null)
+                ?? (_warnings.Count == 0 ? null : string.Join('\n', _warnings)),
             CanResume = canResume,
         };
     }

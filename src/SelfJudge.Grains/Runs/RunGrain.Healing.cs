@@ -138,17 +138,17 @@ public sealed partial class RunGrain
     {
         do
             await Task.Delay(Pause, time);
-        while (waiting is { IsCancelRequested: false, IsAbandoned: false } && !await IsThereOne());
+        while (waiting is { IsCancelRequested: false, IsAbandoned: false } && (waiting.Awaited = await Lacking()) is not null);
 
-        async Task<bool> IsThereOne()
+        async Task<string?> Lacking()
         {
             try
             {
-                return (await GrainFactory.GetGrain<IModelHostsGrain>(0).List()).Count > 0;
+                return (await GrainFactory.GetGrain<IModelHostsGrain>(0).List()).Count > 0 ? null : RunExecution.NoModelHost;
             }
             catch (Exception e) when (e is OrleansException or TimeoutException)
             {
-                return false;
+                return "waiting for the cluster's silos and store to answer";
             }
         }
     }

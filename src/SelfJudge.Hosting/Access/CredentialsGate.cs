@@ -1,4 +1,5 @@
 using System.Net;
+using Microsoft.AspNetCore.Connections;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Orleans.Configuration;
@@ -10,17 +11,20 @@ namespace SelfJudge.Hosting.Access;
 /// <summary>Lets nobody speak to a silo, client or other silo, who does not have the cluster's credentials.</summary>
 internal sealed partial class CredentialsGate(ILogger<CredentialsGate> logger)
 {
-    public static void Configure(ISiloBuilder silo, Credentials credentials)
+    public static void Configure(ISiloBuilder silo, Credentials credentials, string clusterId)
     {
         silo.Services.AddSingleton<CredentialsGate>();
         silo.Services.AddOptions<SiloConnectionOptions>().Configure<CredentialsGate>((connections, gate) =>
         {
             void Refused(EndPoint? caller) => gate.LogRefused(caller, credentials.Called);
+            void Demand(IConnectionBuilder builder, bool ofSilos) =>
+                PendingConnections.Bound(builder, () => credentials.Demand(builder, ofSilos, Refused));
             connections.ConfigureSiloOutboundConnection(credentials.Show);
-            connections.ConfigureSiloInboundConnection(builder => credentials.Demand(builder, ofSilos: true, Refused));
+            connections.ConfigureSiloInboundConnection(builder => Demand(builder, ofSilos: true));
             connections.ConfigureGatewayInboundConnection(builder =>
             {
-                credentials.Demand(builder, ofSilos: false, Refused);
+                Demand(builder, ofSilos: false);
+                ClusterIdQuery.Answer(builder, clusterId);
                 builder.Use(next => connection =>
                 {
                     if (connection.Features.Get<ITlsConnectionFeature>()?.RemoteCertificate is { } certificate)

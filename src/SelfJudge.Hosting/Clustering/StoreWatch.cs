@@ -15,25 +15,25 @@ internal sealed partial class StoreWatch(ClusterStore store, TimeProvider time, 
     // Whatever else asks it gives up after five seconds or more, and says so.
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
 
-    // For so long a message waits for what the store has to do with it.
+    // For so long a message is held back, to see whether the store is its cause.
     private static readonly TimeSpan Glance = TimeSpan.FromMilliseconds(300);
 
     private readonly StoreProbe _probe = new(store);
     private readonly Lock _looking = new();
     private Task _look = Task.CompletedTask;
-    private bool _isAway;
+    private volatile bool _isAway;
     private long _back; // timestamp; 0 is long ago
 
-    /// <summary>Whether a message is to be seen.</summary>
-    public bool Lets(string? category)
+    /// <summary>Whether the store was away at the last look.</summary>
+    public bool IsAway => _isAway;
+
+    /// <summary>Whether an outage explains what goes wrong just now.</summary>
+    public async Task<bool> Explains()
     {
-        if (category is null
-            || !category.StartsWith("Orleans", StringComparison.Ordinal) && !category.StartsWith("Polly", StringComparison.Ordinal))
-            return true;
         // The first failures come before the next look, and several at once.
         if (!_isAway)
-            Look().Wait(Glance);
-        return !_isAway && time.GetElapsedTime(_back) > Aftermath;
+            await Look().WaitAsync(Glance, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return _isAway || time.GetElapsedTime(_back) <= Aftermath;
     }
 
     public override void Dispose()

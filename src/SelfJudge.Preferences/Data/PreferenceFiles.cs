@@ -41,8 +41,12 @@ public static class PreferenceFiles
     internal static IEnumerable<IReadOnlyList<Turn>> StreamPrompts(string path, DataReport report, double maxMalformed,
         int revision = Revisions.Latest) =>
         Read<IReadOnlyList<Turn>>(path, report, maxMalformed, RowLayouts.OfPrompts(revision), (comparisons, _) =>
-            ([.. comparisons.Select(c => c.Prompt is [.., { Role: Role.User }] ? c.Prompt
-                : throw new KeyNotFoundException("a prompt ends with a user's turn"))], null));
+            ([.. comparisons.Select(PromptOf)], null));
+
+    /// <summary>As <see cref="ReadPrompts(string)"/>, each with the <c>id</c> of its JSON row where that has one.</summary>
+    public static IReadOnlyList<(IReadOnlyList<Turn> Prompt, JsonElement? Id)> ReadPromptsWithIds(string path) =>
+        [.. Read<(IReadOnlyList<Turn>, JsonElement?)>(path, new DataReport(), 0, RowLayouts.OfPrompts(Revisions.First),
+            (comparisons, row) => ([.. comparisons.Select(c => (PromptOf(c), row.Value?.Value("id")?.Clone()))], null))];
 
     /// <summary>The turns of a dialogue as rows have them: a list of <c>{role, content}</c>.</summary>
     /// <exception cref="KeyNotFoundException">It is none, or is empty; the message says why.</exception>
@@ -69,9 +73,9 @@ public static class PreferenceFiles
     /// <summary>As <see cref="ReadPairs"/>, a pair at a time and once; what is wrong with the path as a whole is said at its end.</summary>
     public static IEnumerable<PreferenceExample> StreamPairs(string path, ulong seed, DataReport report, double maxMalformed,
         ColumnPaths? columns = null, int revision = Revisions.Latest) =>
-        Read(path, report, maxMalformed, RowLayouts.By(columns, revision), (comparisons, number) =>
+        Read(path, report, maxMalformed, RowLayouts.By(columns, revision), (comparisons, row) =>
         {
-            var random = Draws(seed, number);
+            var random = Draws(seed, row.Number);
             var made = comparisons.Select(c => c.Pairs(random)).Select(m =>
                 m with { Skipped = m.Skipped ?? m.Pairs.Select(RowComparison.Problem).FirstOrDefault(p => p is not null) }).ToList();
             List<PreferenceExample> pairs = [.. made.Where(m => m.Skipped is null).SelectMany(m => m.Pairs)];
@@ -92,8 +96,11 @@ public static class PreferenceFiles
     /// <summary>Draws among a row's responses.</summary>
     internal static CounterRandom Draws(ulong seed, long row) => new(Seeds.Derive(Seeds.Derive(seed, "rejected"), row));
 
+    private static IReadOnlyList<Turn> PromptOf(RowComparison row) =>
+        row.Prompt is [.., { Role: Role.User }] ? row.Prompt : throw new KeyNotFoundException("a prompt ends with a user's turn");
+
     private static IEnumerable<T> Read<T>(string path, DataReport report, double maxMalformed, RowLayouts layouts,
-        Func<IEnumerable<RowComparison>, long, (IReadOnlyList<T>, string?)> read)
+        Func<IEnumerable<RowComparison>, SourceRow, (IReadOnlyList<T>, string?)> read)
     {
         var before = report.Read;
         var gathered = new GatheredRows();
@@ -129,12 +136,12 @@ public static class PreferenceFiles
 
     // Rows that belong together are kept or left out together.
     private static IReadOnlyList<T> Items<T>(RowLayout layout, IReadOnlyList<SourceRow> rows, DataReport report,
-        Func<IEnumerable<RowComparison>, long, (IReadOnlyList<T>, string?)> read)
+        Func<IEnumerable<RowComparison>, SourceRow, (IReadOnlyList<T>, string?)> read)
     {
         string? skipped = null;
         var found = Understood(rows[0], _ =>
         {
-            (var items, skipped) = read(layout.Read([.. rows.Select(r => r.Value!.Value)]), rows[0].Number);
+            (var items, skipped) = read(layout.Read([.. rows.Select(r => r.Value!.Value)]), rows[0]);
             return items;
         }, out var problem);
         foreach (var row in rows)

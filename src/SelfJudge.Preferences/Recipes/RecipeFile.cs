@@ -102,7 +102,9 @@ public static class RecipeFile
             var root = read() as YamlMap ?? throw new RecipeException($"{name}: a recipe is a mapping of keys to values");
             foreach (var setting in settings)
                 RecipeSettings.Apply(root, setting);
-            return (new RecipeBinder(ofRun, unused).Bind(root).Completed(), root);
+            var recipe = new RecipeBinder(ofRun, unused).Bind(root).Completed();
+            // Only a console reads leniently: a silo's current directory is not its user's.
+            return (unused is null ? recipe : RecipePaths.WithJudgeFolders(recipe), root);
         }
         catch (InvalidDataException e)
         {

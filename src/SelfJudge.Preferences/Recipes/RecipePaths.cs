@@ -38,6 +38,18 @@ public static class RecipePaths
     /// <summary>The one spelling of a path: absolute, and without a separator at its end.</summary>
     public static string Absolute(string path) => Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));
 
+    /// <summary>Takes a judge's name that means nothing else for the folder of that name, where there is one.</summary>
+    internal static Recipe WithJudgeFolders(Recipe recipe)
+    {
+        string? Found(string? named) =>
+            named is not null && JudgeRef.Parse(named, recipe) is null && Directory.Exists(named) ? $"./{named}" : named;
+        return recipe with
+        {
+            Stages = [.. recipe.Stages.Select(s => s with { Judge = Found(s.Judge), Reward = Found(s.Reward) })],
+            Evaluation = recipe.Evaluation is { } evaluation ? evaluation with { Judge = Found(evaluation.Judge) } : null,
+        };
+    }
+
     private static IEnumerable<(string, string?)> FilesAmong(string key, IReadOnlyList<string> templates) =>
         templates.Where(JudgeTemplate.IsFile).Select(t => (key, (string?)t));
 }

@@ -18,13 +18,17 @@ public sealed class RunInstruments : IDisposable
     {
         if (host is null)
             return;
-        _meter.CreateObservableCounter("model_host/sampled_tokens", () => host.Status.Totals.SampledTokens);
-        _meter.CreateObservableCounter("model_host/judged_tokens", () => host.Status.Totals.JudgedTokens);
-        _meter.CreateObservableCounter("model_host/trained_tokens", () => host.Status.Totals.TrainedTokens);
-        _meter.CreateObservableCounter("model_host/sampling_seconds", () => host.Status.Totals.SamplingSeconds);
-        _meter.CreateObservableCounter("model_host/judging_seconds", () => host.Status.Totals.JudgingSeconds);
-        _meter.CreateObservableCounter("model_host/training_seconds", () => host.Status.Totals.TrainingSeconds);
-        _meter.CreateObservableGauge("model_host/queue_length", () => host.Status.QueueLength);
+        Count("sampled_tokens", () => host.Status.Totals.SampledTokens, "Tokens that the model host has sampled.");
+        Count("judged_tokens", () => host.Status.Totals.JudgedTokens, "Tokens that the model host has read as a judge.");
+        Count("trained_tokens", () => host.Status.Totals.TrainedTokens, "Tokens that the model host has trained on.");
+        Count("sampling_seconds", () => host.Status.Totals.SamplingSeconds, "Time that the model host has spent sampling.");
+        Count("judging_seconds", () => host.Status.Totals.JudgingSeconds, "Time that the model host has spent judging.");
+        Count("training_seconds", () => host.Status.Totals.TrainingSeconds, "Time that the model host has spent training.");
+        _meter.CreateObservableGauge("model_host/queue_length", () => host.Status.QueueLength,
+            description: "Requests that wait for the model host.");
+
+        void Count<T>(string name, Func<T> total, string help)
+            where T : struct => _meter.CreateObservableCounter($"model_host/{name}", total, description: help);
     }
 
     /// <summary>Sets the figures of a stage's last step.</summary>
@@ -50,7 +54,7 @@ public sealed class RunInstruments : IDisposable
         _meter.CreateObservableGauge(name, () =>
             series.Select(v =>
                 new Measurement<double>(v.Value, KeyValuePair.Create<string, object?>("run", v.Key.Run),
-                KeyValuePair.Create<string, object?>("stage", v.Key.Stage))));
+                KeyValuePair.Create<string, object?>("stage", v.Key.Stage))), description: $"The last step's {name}, as in metrics.jsonl.");
         return series;
     }
 }

@@ -97,7 +97,7 @@ internal sealed class RunFolders : FuzzedReader
     {
         using var errors = new StringWriter();
         Console.SetError(errors);
-        var code = (int)typeof(UserError).Assembly.EntryPoint!.Invoke(null, BindingFlags.DoNotWrapExceptions, null,
+        var code = (int)Assembly.Load("selfjudge").EntryPoint!.Invoke(null, BindingFlags.DoNotWrapExceptions, null,
             [new[] { "show", folder }], null)!;
         if (code != 0)
             throw new UserError(errors.ToString());

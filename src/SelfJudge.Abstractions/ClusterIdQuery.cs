@@ -1,0 +1,51 @@
+using System.Buffers;
+using System.Net;
+using System.Text;
+using Microsoft.AspNetCore.Connections;
+
+namespace SelfJudge.Abstractions;
+
+/// <summary>Asks a gateway for its cluster's id, which an Orleans client has to know before it connects.</summary>
+public static class ClusterIdQuery
+{
+    // Orleans begins a connection with the length of its preamble, which is never this.
+    private static readonly byte[] Question = [0xff, 0xff, 0xff, 0xff];
+
+    /// <summary>Null where the silo is too old to know the question. Fails as <see cref="Credentials.Try(IPEndPoint, CancellationToken)"/>
+    /// does.</summary>
+    public static async Task<string?> Ask(IPEndPoint gateway, Credentials credentials, CancellationToken cancellation)
+    {
+        string? id = null;
+        await credentials.Try(gateway, async connection =>
+        {
+            using var reader = new StreamReader(connection, leaveOpen: true);
+            try
+            {
+                await connection.WriteAsync(Question, cancellation);
+                id = await reader.ReadLineAsync(cancellation);
+            }
+            catch (IOException)
+            {
+                // It hung up.
+            }
+        }, cancellation);
+        return id;
+    }
+
+    /// <summary>Has a gateway answer it. Other connections pass unchanged.</summary>
+    public static void Answer(IConnectionBuilder connections, string clusterId) => connections.Use(next => async connection =>
+    {
+        var input = connection.Transport.Input;
+        var begun = (await input.ReadAtLeastAsync(Question.Length)).Buffer;
+        var isAsked = new SequenceReader<byte>(begun).IsNext(Question);
+        input.AdvanceTo(isAsked ? begun.End : begun.Start);
+        if (!isAsked)
+        {
+            await next(connection);
+            return;
+        }
+        await connection.Transport.Output.WriteAsync(Encoding.UTF8.GetBytes(clusterId + "\n"));
+        // To close first could drop the answer.
+        await input.CopyToAsync(Stream.Null);
+    });
+}
