@@ -34,12 +34,14 @@ public sealed partial class ErrorTests
     [InlineData("--loss sigmoid, ipo: known are sigmoid, hinge and ipo", "score", "--data", "x", "--out", "x", "--loss", "sigmoid, ipo")]
     [InlineData("--max-length -5: must be a whole number from 16 to 16777216", "data", "inspect", "--data", "x", "--max-length", "-5")]
     [InlineData("--epochs NaN: must be a number more than 0 and at most 1000000", "jsft", "--model", "x", "--data", "x", "--epochs", "NaN")]
-    [InlineData("--max-shard-size 2: write a size such as 80GB or 24GiB", "convert", "--model", "x", "--out", "y", "--max-shard-size", "2")]
+    [InlineData("--max-shard-size big: write a size such as 80GB or 24GiB", "convert", "--model", "x", "--out", "y", "--max-shard-size",
+        "big")]
     [InlineData("--out '': must not be empty", "train", "--recipe", "x", "--out", "")]
     [InlineData("--recipe '': must not be empty", "train", "--recipe", "")]
     [InlineData("prompts '': must not be empty", "submit", "", "--out", "x")]
-    [InlineData("tarin is no command of 'selfjudge': known are demo, jsft, train, plan, submit, compare, generate, chat, judge, score, "
-        + "convert, recipes, data, reproduce, certificates, cluster, runs, show, watch, cancel, resume, tokenize, detokenize",
+    [InlineData("tarin is no command of 'selfjudge': known are demo, jsft, train, plan, submit, compare, evaluate, generate, chat, "
+        + "judge, score, convert, recipes, data, reproduce, certificates, cluster, runs, show, watch, cancel, resume, "
+        + "tokenize, detokenize",
         "tarin", "--recipe", "x")]
     [InlineData("vali is no command of 'selfjudge recipes': known are list, show, copy, validate, schema, explain", "recipes", "vali", "x")]
     [InlineData("--nonsense is no option of 'selfjudge recipes validate': known are --set, --verbose", "recipes", "validate", "x",

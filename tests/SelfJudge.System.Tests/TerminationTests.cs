@@ -112,9 +112,12 @@ public sealed class TerminationTests : IDisposable
     private string[] TrainWithLongSecondStage() =>
         SmallRun.Train(Run, [.. SmallRun.Set("stages.Self-Judge.prompts=4000", "sampling.max_new_tokens=200")]);
 
-    // The line comes when the stage is entered, and again ten seconds later.
-    private static Task InTheLongStep(ConsoleProcess running) =>
-        running.Until(() => running.Output.Split("  Self-Judge 0/8").Length > 2, "the long step");
+    // The line comes when the stage is entered, which is before its first step begins.
+    private static async Task InTheLongStep(ConsoleProcess running)
+    {
+        await running.Until(() => running.Output.Contains("  Self-Judge 0/8", StringComparison.Ordinal), "the long step");
+        await Task.Delay(TimeSpan.FromSeconds(10));
+    }
 
     private static void Signal(ConsoleProcess process, bool isTerminate)
     {
