@@ -4,6 +4,14 @@ namespace SelfJudge.Modeling.Tests.Kernels;
 
 public sealed class SimdTests
 {
+    [Fact]
+    public void Many_unlikely_words_count_beside_a_likely_one()
+    {
+        float[] row = [0, .. Enumerable.Repeat(-18f, 49_151)];
+        Simd.SoftMax(row);
+        Assert.Equal(1 / (1 + 49_151 * Math.Exp(-18)), row[0], 1e-6);
+    }
+
     [Theory]
     [InlineData(1)]
     [InlineData(15)]

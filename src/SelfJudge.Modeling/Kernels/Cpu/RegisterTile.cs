@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.Intrinsics;
+using System.Runtime.Intrinsics.X86;
 
 namespace SelfJudge.Modeling.Kernels.Cpu;
 
@@ -27,7 +28,7 @@ internal unsafe struct TileOperands
 /// element is one chain of fused multiply-adds in the order of depth, whatever the tile's shape is: neither the rows
 /// beside it nor the width of the processor's vectors change its bits.
 /// </summary>
-internal static unsafe class RegisterTile
+internal static unsafe partial class RegisterTile
 {
     public const int Strip = Simd.Lanes;
 
@@ -65,7 +66,8 @@ internal static unsafe class RegisterTile
     /// <param name="rows">1 to <see cref="MaxRows"/>.</param>
     /// <param name="strips">1 to <see cref="MaxStrips"/>.</param>
     public static void Multiply(int rows, int strips, TileOperands* operands) =>
-        (operands->IsNarrow ? NarrowTiles : Tiles)[(rows - 1) * 3 + strips - 1](operands);
+        (Fma.IsSupported && !Vector512.IsHardwareAccelerated && !operands->IsNarrow ? Avx2Tiles[rows - 1]
+            : (operands->IsNarrow ? NarrowTiles : Tiles)[(rows - 1) * 3 + strips - 1])(operands);
 
     // Rows and strips are constants to the compiler, which drops what a smaller tile does not have.
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]

@@ -115,6 +115,18 @@ internal static unsafe class Simd
     /// <summary>target = exp(source − shift); returns the sum.</summary>
     public static float ExpShifted(float* target, float* source, float shift, int n)
     {
+        // In one sum of float32, the many unlikely words of a large vocabulary would vanish beside the likeliest.
+        const int Block = 256, LongestSum = 4096;
+        if (n <= LongestSum)
+            return ExpBlock(target, source, shift, n);
+        var sum = 0.0;
+        for (var i = 0; i < n; i += Block)
+            sum += ExpBlock(target + i, source + i, shift, Math.Min(Block, n - i));
+        return (float)sum;
+    }
+
+    private static float ExpBlock(float* target, float* source, float shift, int n)
+    {
         var s = Vector512.Create(shift);
         var total = Vector512<float>.Zero;
         var i = 0;
