@@ -4,6 +4,7 @@ using SelfJudge.Bench.Benchmarks;
 using SelfJudge.Bench.Measures;
 
 var soakSteps = Soak.DefaultSteps;
+string? modelFolder = null, ggufFile = null;
 var interpreter = "python3";
 var (scalePrompts, scaleDevices) = (Scale.DefaultPrompts, Scale.DefaultDevices);
 Benchmark[] benchmarks =
@@ -18,6 +19,7 @@ Benchmark[] benchmarks =
     new("training-memory", "a training step's peak memory with and without gradient checkpointing", TrainingMemory.Measure),
     new(AgainstPyTorch.Name, "training and sampling against eager PyTorch", bench => AgainstPyTorch.Measure(bench, interpreter)),
     new(Scale.Name, "a prompt after many others, and a step on several devices", bench => Scale.Measure(bench, scalePrompts, scaleDevices)),
+    new(RealModel.Name, "a published model against the limit and llama.cpp", bench => RealModel.Measure(bench, modelFolder!, ggufFile)),
     new(Soak.Name, "memory over a long run", _ => Soak.Measure(soakSteps)),
 ];
 
@@ -67,16 +69,21 @@ devices.Validators.Add(result =>
     if (result.GetValueOrDefault<int>() is < 2 or > 10_000)
         result.AddError("--devices: must be from 2 to 10000");
 });
+var model = new Option<DirectoryInfo>("--model") { Description = $"The Hugging Face folder of --only {RealModel.Name}." };
+var gguf = new Option<FileInfo>("--gguf") { Description = "The same model for llama.cpp, not quantized." };
 var root = new RootCommand("Benchmarks of SelfJudge.Actors: every figure a ratio measured in this run.") { only, steps, prompts, devices,
-    python, output };
+    python, model.AcceptExistingOnly(), gguf.AcceptExistingOnly(), output };
 root.SetAction(async (parse, cancellation) =>
 {
     (soakSteps, interpreter) = (parse.GetValue(steps), parse.GetValue(python)!);
     (scalePrompts, scaleDevices) = (parse.GetValue(prompts), parse.GetValue(devices));
     var chosen = parse.GetValue(only) is { Length: > 0 } names ? benchmarks.Where(b => names.Contains(b.Name))
-        : benchmarks.Where(b => b.Name is not (Soak.Name or Scale.Name or AgainstPyTorch.Name));
+        : benchmarks.Where(b => b.Name is not (Soak.Name or Scale.Name or AgainstPyTorch.Name or RealModel.Name));
+    (modelFolder, ggufFile) = (parse.GetValue(model)?.FullName, parse.GetValue(gguf)?.FullName);
     try
     {
+        if (modelFolder is null && chosen.Any(b => b.Name == RealModel.Name))
+            throw new NotAvailableException($"{RealModel.Name} needs --model FOLDER");
         if (chosen.Any(b => b.Name == AgainstPyTorch.Name))
             await AgainstPyTorch.Check(interpreter);
     }

@@ -31,9 +31,10 @@ internal sealed record ClusterAddress(IPEndPoint? Gateway, ClusterStore? Store, 
         var gateway = Options.ParseAddress(text) ?? throw new ArgumentException($"{text} is no address", nameof(text));
         try
         {
-            return Dns.GetHostAddresses(gateway.Host, AddressFamily.InterNetwork) is [var address, ..]
+            // IPv4 first: that is where a silo listens unless it is told otherwise.
+            return Dns.GetHostAddresses(gateway.Host).MinBy(a => a.AddressFamily != AddressFamily.InterNetwork) is { } address
                 ? new ClusterAddress(new IPEndPoint(address, gateway.Port), null)
-                : throw new UserError($"--cluster {text}: {gateway.Host} has no IPv4 address");
+                : throw new UserError($"--cluster {text}: {gateway.Host} has no address");
         }
         catch (Exception e) when (e is SocketException or ArgumentException)
         {

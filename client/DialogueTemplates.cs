@@ -5,6 +5,7 @@ using SelfJudge.Modeling.Tokenizers;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Preferences.Templates;
 using SelfJudge.Runs.Folders;
+using SelfJudge.Runs.Models;
 
 namespace SelfJudge.Client;
 
@@ -61,7 +62,8 @@ internal static class DialogueTemplates
     private static string? OfRun(string folder)
     {
         var parent = Path.GetDirectoryName(Path.GetFullPath(folder).TrimEnd(Path.DirectorySeparatorChar));
-        var run = parent is null ? null : new RunFolder(Path.GetFileName(parent) == "stages" ? Path.GetDirectoryName(parent)! : parent);
+        var run = parent is null ? null
+            : new RunFolder(Path.GetFileName(parent) is "stages" or CheckpointExport.Folder ? Path.GetDirectoryName(parent)! : parent);
         return run is not null && (run.Path != parent || RunId.NameOf(folder) is "final" or "adapter") && RunMarker.IsRun(run)
             && File.Exists(run.Recipe) ? RecipeFile.LoadOfRun(run.Recipe).Model.DialogueTemplate : null;
     }

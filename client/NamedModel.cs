@@ -34,7 +34,7 @@ internal static class NamedModel
             if (model.Chain[^1].BaseId is not null)
                 throw new UserError($"--model {named ?? model.Name} has an adapter already: "
                     + $"name its base model to use --adapter {adapter}");
-            var folder = RecipePaths.Absolute(adapter);
+            var folder = RecipePaths.Absolute(LocalPaths.OfModel(adapter));
             model = model with
             {
                 Name = folder,
@@ -57,9 +57,7 @@ internal static class NamedModel
         new($"{(option is null ? "" : $"{option} ")}{named}: " + (Directory.Exists(named)
         ? "the folder holds no model (config.json), no adapter (adapter_config.json) and no run (recipe.yaml)"
         : $"{(File.Exists(named) ? "is a file" : "there is no such folder or run")}; name the folder of a model, of an adapter or of a "
-            + $"run, or a run under {RunNames.Root}/, which 'runs' lists"
-            + (!File.Exists(named) && named.Split('/') is [[not '.', ..] owner, [_, ..] name] && !Directory.Exists(owner)
-                ? $"; a model of the Hugging Face hub is fetched by: hf download {named} --local-dir {name}" : "")));
+            + $"run, or a run under {RunNames.Root}/, which 'runs' lists"));
 
     // A host loads nothing under an id that it knows. So an id says what is behind it: folders are written anew, and put by
     // other templates, while a host lives.
@@ -84,6 +82,7 @@ internal static class NamedModel
         judgeTemplate = judgeTemplate is null ? null : CommonOptions.ParseJudgeTemplate(judgeTemplate, "--judge-template");
         var path = named ?? RunNames.All().LastOrDefault(r => File.Exists(new RunFolder(r).Result))
             ?? throw new UserError("there is no completed run under runs/: name a model with --model RUN or --model DIR");
+        path = LocalPaths.OfModel(path);
         return File.Exists(Path.Combine(path, "config.json")) || AdapterFolder.IsAdapter(path)
             ? OfFolder(RecipePaths.Absolute(path), dialogueTemplate, judgeTemplate)
             : OfRun(RunNames.TryFind(path) ?? throw Unknown(path, option), dialogueTemplate, judgeTemplate);
@@ -111,7 +110,7 @@ internal static class NamedModel
 
     private static SubmittedModel OfFolder(string folder, string? dialogueTemplate, string? judgeTemplate)
     {
-        var baseModel = AdapterFolder.IsAdapter(folder) ? AdapterFolder.ReadConfig(folder).BaseModel : null;
+        var baseModel = AdapterFolder.IsAdapter(folder) ? LocalPaths.OfBaseModel(folder) : null;
         if (AdapterFolder.IsAdapter(folder) && (baseModel is null || !Directory.Exists(baseModel)))
             throw new UserError($"the adapter in {folder} stands on {baseModel ?? "a model that it does not name"}, which is no folder "
                 + $"here; correct base_model_name_or_path in its adapter_config.json");

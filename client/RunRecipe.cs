@@ -23,7 +23,7 @@ internal static class RunRecipe
     public static (Recipe Recipe, FileTrainingData? Data) Load(string path, string? model, IReadOnlyList<string> data,
         IReadOnlyList<string> judgeTemplates, IEnumerable<string> settings)
     {
-        CheckData(data);
+        data = FindData(data);
         foreach (var template in judgeTemplates)
             _ = CommonOptions.ParseJudgeTemplate(template, "--judge-template");
         var recipe = Resolve(Read(path, model, data, judgeTemplates, settings), isPlan: false);
@@ -59,7 +59,7 @@ internal static class RunRecipe
     public static (Recipe Recipe, TrainingData? Data) LoadForPlan(string path, string? model, IReadOnlyList<string> data,
         IEnumerable<string> settings)
     {
-        CheckData(data);
+        data = FindData(data);
         var recipe = Resolve(Read(path, model, data, [], settings), isPlan: true);
         foreach (var used in JudgeFolders(recipe).Where(ModelFolder.HasTokenizer))
             _ = ModelFolder.ReadTokenizer(used, ModelFolder.ReadConfig(used));
@@ -83,11 +83,8 @@ internal static class RunRecipe
     /// <summary>Tells the user what is odd in a recipe.</summary>
     public static void Warn(string warning) => Console.Error.WriteLine($"warning: {warning}");
 
-    private static void CheckData(IReadOnlyList<string> data)
-    {
-        if (data.FirstOrDefault(d => !Path.Exists(d)) is { } missing)
-            throw new UserError($"--data: there is no {Path.GetFullPath(missing)}");
-    }
+    private static List<string> FindData(IReadOnlyList<string> data) => [.. data.Select(LocalPaths.OfData)
+        .Select(path => Path.Exists(path) ? path : throw new UserError($"--data: there is no {Path.GetFullPath(path)}"))];
 
     // A model of one built-in world has no word for most of another.
     private static void CheckWorld(DataRecipe data, string folder)
@@ -104,7 +101,7 @@ internal static class RunRecipe
     // Names become what they mean, paths absolute.
     private static Recipe Resolve(Recipe recipe, bool isPlan)
     {
-        var folder = recipe.Model.Path is { } named ? ModelFolderOf(named) : null;
+        var folder = recipe.Model.Path is { } named ? ModelFolderOf(LocalPaths.OfModel(named, withWeights: !isPlan)) : null;
         // What cannot be read is said here, before there is a run; a configuration is enough to plan one.
         if (folder is not null)
         {
@@ -117,7 +114,8 @@ internal static class RunRecipe
             template = folder is null ? DialogueTemplate.World.Name
                 : isPlan && !ModelFolder.HasTokenizer(folder) ? DialogueTemplate.Paper.Name
                 : DialogueTemplates.Of(folder, "in a recipe: model.dialogue_template");
-        string? There(string? path, string key) => path is null ? null : isPlan ? RecipePaths.Absolute(path) : Existing(path, key);
+        string? There(string? path, string key) => path is null ? null
+            : isPlan ? RecipePaths.Absolute(path) : Existing(LocalPaths.OfData(path), key);
         recipe = recipe with
         {
             Model = recipe.Model with { Path = folder, DialogueTemplate = DialogueTemplate.Absolute(template) },

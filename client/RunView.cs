@@ -31,16 +31,17 @@ internal static class RunView
                 context.UpdateTarget(Table(status));
                 context.Refresh();
             }, cancellation));
-        var last = (Stage: "", Step: -1, At: DateTime.MinValue);
+        var last = (Stage: "", Step: -1, Phase: (RunPhase?)null, At: DateTime.MinValue);
         var told = new HashSet<string>();
         return await Poll(ask, status =>
         {
             if (!IsOver(status.State))
                 foreach (var warning in status.Message?.Split('\n').Where(told.Add) ?? [])
                     Console.WriteLine($"note: {warning}");
-            if (status.Stage == last.Stage && (status.Step == last.Step || DateTime.UtcNow - last.At < LinePeriod))
+            var isSame = status.Step == last.Step && status.Phase == last.Phase;
+            if (status.Stage == last.Stage && (isSame || DateTime.UtcNow - last.At < LinePeriod))
                 return;
-            last = (status.Stage, status.Step, DateTime.UtcNow);
+            last = (status.Stage, status.Step, status.Phase, DateTime.UtcNow);
             Console.WriteLine(Line(status));
         }, cancellation);
     }
@@ -60,6 +61,8 @@ internal static class RunView
     public static string Line(RunStatus s)
     {
         var position = s.StageSteps > 0 && s.Stages.Contains(s.Stage) ? $"{s.Stage} {s.Step}/{s.StageSteps}" : s.Stage;
+        if (s.Phase is { } phase)
+            return $"{s.Seconds,6:0} s  {position,-24} {Told(phase)}";
         var figures = string.Join("  ", Figures(s).Select(f => $"{f.Label} {f.Value}"));
         var speed = s.TokensPerSecond > 0 ? $"  {s.TokensPerSecond:#,0} tokens/s" : "";
         var remaining = IsClosing(s) ? $"  {Closing}" : s.SecondsLeft is { } left ? $"  {left:0} s left" : "";
@@ -85,12 +88,16 @@ internal static class RunView
             table.AddRow($"[bold]{Markup.Escape(s.Stage)}[/]", "", "", "");
         var t = s.Triplets;
         return table.Caption($"{s.State.ToString().ToLowerInvariant()} · {s.Seconds:0} s"
-            + (IsClosing(s) ? $" · {Closing}" : s.SecondsLeft is { } left ? $" · {left:0} s left in this stage" : "")
+            + (s.Phase is { } phase ? $" · {Markup.Escape(Told(phase))}"
+                : IsClosing(s) ? $" · {Closing}" : s.SecondsLeft is { } left ? $" · {left:0} s left in this stage" : "")
             + (s.TokensPerSecond > 0 ? $" · {s.TokensPerSecond:#,0} tokens/s" : "")
             + (t.Made > 0 ? $" · triplets: {t.Trained} trained, {t.IdenticalSkipped} identical, "
                 + $"{(t.InconsistentSkipped > 0 ? $"{t.InconsistentSkipped} inconsistent, " : "")}{t.StaleRefused} stale" : "")
             + (s.Message is null ? "" : $" · {Markup.Escape(s.Message.Replace("\n", " · ", StringComparison.Ordinal))}"));
     }
+
+    private static string Told(RunPhase phase) =>
+        $"{phase.Name} {phase.Done}/{phase.Count}{(phase.SecondsLeft is { } left ? $", {Math.Ceiling(left)} s left" : "")}";
 
     private static bool IsClosing(RunStatus s) => !IsOver(s.State) && s.Stages.Contains(s.Stage) && s.Step > 0 && s.Step == s.StageSteps;
 

@@ -118,6 +118,10 @@ internal sealed class Session : IAsyncDisposable
             host.Dispose();
             throw e is AuthenticationException ? new UserError(e.Message) : NoAnswer(cluster, e);
         }
+        // The silo that is asked may just have died.
+        if (cluster.Store is not null)
+            await WarnOfVersion(host.Services.GetRequiredService<IGatewayListProvider>(), credentials)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return new Session(grains, null, host, null);
     }
 
@@ -166,8 +170,24 @@ internal sealed class Session : IAsyncDisposable
             await store.Try(cancellation);
             return cluster.ClusterId;
         }
-        return await ClusterIdQuery.Ask(cluster.Gateway!, credentials, cancellation) ?? cluster.ClusterId;
+        var silo = await ClusterIdQuery.Ask(cluster.Gateway!, credentials, cancellation);
+        return OtherVersion(cluster.Gateway!, silo?.Version) is { } problem ? throw new UserError(problem) : silo!.Value.Id;
     }
+
+    // Only a warning: while silos are replaced one after another, the others may have this console's version.
+    private static async Task WarnOfVersion(IGatewayListProvider gateways, Credentials credentials)
+    {
+        using var patience = new CancellationTokenSource(GatewayPeriod);
+        if (await gateways.GetGateways().WaitAsync(patience.Token) is not [var first, ..])
+            return;
+        var gateway = IPEndPoint.Parse($"{first.Host}:{first.Port}");
+        if (OtherVersion(gateway, (await ClusterIdQuery.Ask(gateway, credentials, patience.Token))?.Version) is { } problem)
+            await Console.Error.WriteLineAsync($"warning: {problem}");
+    }
+
+    private static string? OtherVersion(IPEndPoint gateway, string? version) => version == SelfJudgeCluster.Version ? null
+        : $"the silo at {gateway} has version {version ?? "0.1.0 (it does not tell one)"}, and this console has "
+            + $"{SelfJudgeCluster.Version}: use the same version for all silos and consoles";
 
     private static UserError NoAnswer(ClusterAddress cluster, Exception e) =>
         new($"no silo answers at {cluster}: "

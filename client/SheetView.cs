@@ -23,7 +23,8 @@ internal static class SheetView
             if (clock.Elapsed < next && done < sheet.Count)
                 return;
             next = clock.Elapsed + LinePeriod;
-            Console.WriteLine($"{clock.Elapsed.TotalSeconds,6:0} s  {done}/{sheet.Count} answered");
+            Console.WriteLine($"{clock.Elapsed.TotalSeconds,6:0} s  {done}/{sheet.Count} answered"
+                + (done < sheet.Count ? $", {clock.Elapsed.TotalSeconds * (sheet.Count - done) / (done - before):0} s left" : ""));
         }, cancellation);
         return sheet.Answers;
     }

@@ -78,9 +78,10 @@ command.SetAction(async (parse, cancellation) =>
     var first = await Task.WhenAny(stopped, (o.Store is null ? null : server.DeviceHung) ?? stopped, server.Forgotten ?? stopped);
     if (first != stopped)
     {
-        await Console.Error.WriteLineAsync(first == server.Forgotten
-            ? $"the {o.Store!.Product} at {o.Store.Address} no longer lists this silo, which ends: start it again, and 'resume' its runs"
-            : $"the device of model host {o.ModelHost!.Name} hangs: this silo ends, and others do its work");
+        await Console.Error.WriteLineAsync(first != server.Forgotten
+            ? $"the device of model host {o.ModelHost!.Name} hangs: this silo ends, and others do its work"
+            : o.Store is null ? $"the first silo, at {o.Primary}, has ended, so this one ends too: start both again, and 'resume' the runs"
+            : $"the {o.Store.Product} at {o.Store.Address} no longer lists this silo, which ends: start it again, and 'resume' its runs");
         Termination.EndNow(CommandLineProgram.Failed);
     }
     await stopped;

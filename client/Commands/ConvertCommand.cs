@@ -32,9 +32,9 @@ internal static class ConvertCommand
                 throw new UserError($"--out {target} exists already: name another folder");
             _ = OutputPlace.Folder(target);
             var shard = parse.GetValue(maxShardSize) ?? long.MaxValue;
-            var (folder, onTop) = Resolve(parse.GetValue(model)!);
+            var (folder, onTop) = Resolve(LocalPaths.OfModel(parse.GetValue(model)!));
             if (parse.GetValue(adapter) is { } given)
-                onTop = onTop is null ? Path.GetFullPath(given)
+                onTop = onTop is null ? Path.GetFullPath(LocalPaths.OfModel(given))
                     : throw new UserError(
                     $"--model {parse.GetValue(model)} has an adapter already: name its base model to use --adapter {given}");
             if (onTop is null && parse.GetValue(merge))
@@ -49,7 +49,7 @@ internal static class ConvertCommand
     private static (string Model, string? Adapter) Resolve(string named)
     {
         if (AdapterFolder.IsAdapter(named))
-            return AdapterFolder.ReadConfig(named).BaseModel is { } baseModel && Directory.Exists(baseModel)
+            return LocalPaths.OfBaseModel(named) is { } baseModel && Directory.Exists(baseModel)
                 ? (Path.GetFullPath(baseModel), Path.GetFullPath(named))
                 : throw new UserError($"the adapter in {named} stands on "
                     + $"{AdapterFolder.ReadConfig(named).BaseModel ?? "a model that it does not name"}, which is no folder here; write "

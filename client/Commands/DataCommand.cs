@@ -49,7 +49,7 @@ internal static class DataCommand
             template, judge, maxLength, seed, json };
         inspect.SetAction(parse =>
         {
-            var folder = parse.GetValue(model);
+            var folder = parse.GetValue(model) is { } given ? LocalPaths.OfModel(given, withWeights: false) : null;
             if (folder is not null && !Directory.Exists(folder))
                 throw new UserError($"--model {folder}: there is no such folder");
             var named = CommonOptions.ParseTemplate(parse.GetValue(template))
@@ -64,7 +64,7 @@ internal static class DataCommand
             var pairs = 0;
             var examples = new List<PreferenceExample>();
             // The data is gone through once, and of it only the examples are kept.
-            foreach (var pair in parse.GetValue(data)!.SelectMany(path =>
+            foreach (var pair in parse.GetValue(data)!.Select(LocalPaths.OfData).SelectMany(path =>
                 PreferenceFiles.StreamPairs(path, parse.GetValue(seed), report, maxMalformed: 1,
                     parse.GetValue(columns))))
             {

@@ -31,7 +31,7 @@ internal static class DataExportCommand
             columns, seed };
         command.SetAction(parse =>
         {
-            var from = Source(parse.GetValue(source)!);
+            var from = Source(LocalPaths.OfData(parse.GetValue(source)!));
             var file = OutputFile.Check(parse.GetValue(output)!, from);
             if (!PreferenceWriter.Extensions.Any(e => file.EndsWith(e, StringComparison.Ordinal)))
                 throw new UserError($"--out {file}: give it a name that ends with {string.Join(" or ", PreferenceWriter.Extensions)}");

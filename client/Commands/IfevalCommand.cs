@@ -15,7 +15,7 @@ internal sealed class IfevalCommand
     private const string AnswersFile = "answers.jsonl", VerdictsFile = "verdicts.jsonl", ScoreFile = "ifeval.json";
 
     private readonly Option<string> _questions =
-        new("--questions") { Description = "IFEval's input_data.jsonl, or other questions in its format.", Required = true };
+        new("--questions") { Description = "Questions in IFEval's format; those of google/IFEval on the Hugging Face hub if left out." };
     private readonly Option<string?> _answers =
         new("--answers") { Description = "Score these answers and ask no model: rows of \"response\" with \"prompt\" or \"key\"." };
     private readonly Option<string?> _baseline =
@@ -50,7 +50,7 @@ internal sealed class IfevalCommand
 
     private async Task<int> Run(ParseResult parse, CancellationToken cancellation)
     {
-        var questions = Ifeval.ReadQuestions(parse.GetValue(_questions)!);
+        var questions = Ifeval.ReadQuestions(LocalPaths.OfData(parse.GetValue(_questions) ?? "google/IFEval/ifeval_input_data.jsonl"));
         InstructionScore? ScoreOf(string? file) => file is null ? null : new(questions, Ifeval.ReadResponses(file, questions));
         if (parse.GetValue(_answers) is not null && parse.CommandResult.Command.Options.Except(OfScoring)
             .FirstOrDefault(o => parse.GetResult(o) is { Implicit: false }) is { } unused)

@@ -22,7 +22,7 @@ internal static class RunsCommands
         command.SetAction(async (parse, _) =>
         {
             var called = cluster.Resolve(parse);
-            var rows = called is null ? RunNames.All().Select(path => Row(path).Prepend(Path.GetFileName(path))) : await RowsOf(called);
+            var rows = called is null ? await Task.WhenAll(RunNames.All().Select(Row)) : await RowsOf(called);
             var table = new Table().Border(TableBorder.Simple).AddColumns("run", "recipe", "state", "stage", "step");
             foreach (var row in rows)
                 table.AddRow([.. row.Select(Markup.Escape)]);
@@ -43,16 +43,17 @@ internal static class RunsCommands
     }
 
     // One run that cannot be read does not hide the others.
-    private static string[] Row(string path)
+    private static async Task<string[]> Row(string path)
     {
         try
         {
             var summary = RunSummary.Read(new RunFolder(path));
-            return [summary.Recipe.Name, summary.State, summary.Stage, summary.Position];
+            var state = summary.State == RunSummary.InCluster ? await AskCluster(summary.Folder) : summary.State;
+            return [Path.GetFileName(path), summary.Recipe.Name, state, summary.Stage, summary.Position];
         }
         catch (Exception e) when (e is RecipeException or InvalidDataException)
         {
-            return ["", "damaged", "", ""];
+            return [Path.GetFileName(path), "", "damaged", "", ""];
         }
     }
 
@@ -161,9 +162,7 @@ internal static class RunsCommands
         return command;
     }
 
-    private static string StateOf(RunStatus status) =>
-        status is { State: RunState.Running, Message: { } said } && said.StartsWith("waiting for ", StringComparison.Ordinal) ? said
-            : Word(status.State);
+    private static string StateOf(RunStatus status) => status.Waiting ?? Word(status.State);
 
     private static string Word(RunState state) => state.ToString().ToLowerInvariant();
 

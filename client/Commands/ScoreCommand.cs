@@ -51,7 +51,7 @@ internal static class ScoreCommand
         {
             if (parse.GetValue(noTemplate) && parse.GetValue(model.Template) is { } template)
                 throw new UserError($"--no-template and --template {template} contradict each other");
-            var (path, verbatim) = (parse.GetValue(data)!, parse.GetValue(noTemplate));
+            var (path, verbatim) = (LocalPaths.OfData(parse.GetValue(data)!), parse.GetValue(noTemplate));
             var file = OutputFile.Check(parse.GetValue(output)!, path);
             CheckIsOurs(file);
             var resolved = model.Resolve(parse, template: verbatim ? DialogueTemplate.Plain.Name : null);

@@ -94,7 +94,8 @@ internal static class SubmitCommand
                         return;
                     said = clock.Elapsed;
                     Console.WriteLine($"{clock.Elapsed.TotalSeconds,6:0} s  {done}/{count} prompts  "
-                        + $"{(done - before) / clock.Elapsed.TotalSeconds:0.0} prompts/s");
+                        + $"{(done - before) / clock.Elapsed.TotalSeconds:0.0} prompts/s  "
+                        + $"{clock.Elapsed.TotalSeconds * (count - done) / (done - before):0} s left");
                 }, cancellation);
             }
             catch (OperationCanceledException) when (cancellation.IsCancellationRequested)

@@ -53,7 +53,7 @@ internal static class TokenizeCommands
         var command = new Command(name, description) { model, input };
         command.SetAction((parse, cancellation) =>
         {
-            var folder = parse.GetValue(model)!;
+            var folder = LocalPaths.OfModel(parse.GetValue(model)!, withWeights: false);
             if (!Directory.Exists(folder))
                 throw new UserError($"--model {folder}: there is no such folder");
             return Run(convert(parse, folder, ModelFolder.ReadTokenizer(folder)), parse.GetValue(input)!, cancellation);

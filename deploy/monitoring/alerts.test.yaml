@@ -14,34 +14,34 @@ tests:
           - exp_labels: {job: selfjudge, instance: a}
             exp_annotations: {summary: "The silo a does not answer."}
 
-  # a hangs; b works, of c nothing is wanted.
+  # a hangs in a batch with nothing behind it; b loads a model while requests wait.
   - interval: 1m
     input_series:
-      - {series: 'model_host_queue_length{instance="a"}', values: "3x30"}
-      - {series: 'model_host_sampling_seconds_total{instance="a"}', values: "7x30"}
-      - {series: 'model_host_judging_seconds_total{instance="a"}', values: "7x30"}
-      - {series: 'model_host_training_seconds_total{instance="a"}', values: "0x30"}
+      - {series: 'model_host_hung{instance="a"}', values: "1x30"}
+      - {series: 'model_host_queue_length{instance="a"}', values: "0x30"}
+      - {series: 'model_host_hung{instance="b"}', values: "0x30"}
       - {series: 'model_host_queue_length{instance="b"}', values: "3x30"}
-      - {series: 'model_host_sampling_seconds_total{instance="b"}', values: "7x30"}
-      - {series: 'model_host_judging_seconds_total{instance="b"}', values: "7+20x30"}
-      - {series: 'model_host_training_seconds_total{instance="b"}', values: "0x30"}
-      - {series: 'model_host_queue_length{instance="c"}', values: "0x30"}
-      - {series: 'model_host_sampling_seconds_total{instance="c"}', values: "0x30"}
-      - {series: 'model_host_judging_seconds_total{instance="c"}', values: "0x30"}
-      - {series: 'model_host_training_seconds_total{instance="c"}', values: "0x30"}
+      - {series: 'run_waiting{instance="a", run="first", reason="waiting for a model host"}', values: "1x30"}
+      - {series: 'run_waiting{instance="b", run="first", reason="waiting for a model host"}', values: "1x30"}
     alert_rule_test:
+      - eval_time: 20m
+        alertname: RunWaits
+        exp_alerts:
+          - exp_labels: {run: first, reason: waiting for a model host}
+            exp_annotations: {summary: "The run first is waiting for a model host."}
       - eval_time: 20m
         alertname: DeviceStands
         exp_alerts:
           - exp_labels: {instance: a}
-            exp_annotations: {summary: "The model host of a has work, and has finished none for ten minutes."}
+            exp_annotations: {summary: "The model host of a has work, and makes no progress."}
 
-  # The first stands in its second hour; the second has just begun, the third goes on.
+  # The first stands in its second hour; the second has just begun, the third goes on, the fourth ended well.
   - interval: 10m
     input_series:
       - {series: 'step_time{run="first", stage="DPO"}', values: "1.5x13"}
       - {series: 'step_time{run="second", stage="DPO"}', values: "_x10 1.5x2"}
       - {series: 'step_time{run="third", stage="DPO"}', values: "1+0.1x13"}
+      - {series: 'step_time{run="fourth", stage="DPO"}', values: "1+1x6 7 stale"}
     alert_rule_test:
       - eval_time: 2h
         alertname: RunStands
@@ -51,8 +51,8 @@ tests:
 
   - interval: 1m
     input_series:
-      - {series: 'orleans_runtime_available_memory_megabytes{instance="a"}', values: "100x10"}
-      - {series: 'orleans_runtime_total_physical_memory_megabytes{instance="a"}', values: "16000x10"}
+      - {series: 'silo_memory_available_bytes{instance="a"}', values: "100x10"}
+      - {series: 'silo_memory_total_bytes{instance="a"}', values: "16000x10"}
     alert_rule_test:
       - eval_time: 8m
         alertname: LittleMemory

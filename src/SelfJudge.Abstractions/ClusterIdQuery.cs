@@ -5,7 +5,7 @@ using Microsoft.AspNetCore.Connections;
 
 namespace SelfJudge.Abstractions;
 
-/// <summary>Asks a gateway for its cluster's id, which an Orleans client has to know before it connects.</summary>
+/// <summary>Asks a gateway for its cluster's id, which an Orleans client has to know before it connects, and its version.</summary>
 public static class ClusterIdQuery
 {
     // Orleans begins a connection with the length of its preamble, which is never this.
@@ -13,9 +13,10 @@ public static class ClusterIdQuery
 
     /// <summary>Null where the silo is too old to know the question. Fails as <see cref="Credentials.Try(IPEndPoint, CancellationToken)"/>
     /// does.</summary>
-    public static async Task<string?> Ask(IPEndPoint gateway, Credentials credentials, CancellationToken cancellation)
+    public static async Task<(string Id, string Version)?> Ask(IPEndPoint gateway, Credentials credentials,
+        CancellationToken cancellation)
     {
-        string? id = null;
+        string? id = null, version = null;
         await credentials.Try(gateway, async connection =>
         {
             using var reader = new StreamReader(connection, leaveOpen: true);
@@ -23,13 +24,14 @@ public static class ClusterIdQuery
             {
                 await connection.WriteAsync(Question, cancellation);
                 id = await reader.ReadLineAsync(cancellation);
+                version = await reader.ReadLineAsync(cancellation);
             }
             catch (IOException)
             {
                 // It hung up.
             }
         }, cancellation);
-        return id;
+        return id is null || version is null ? null : (id, version);
     }
 
     /// <summary>Has a gateway answer it. Other connections pass unchanged.</summary>
@@ -44,7 +46,7 @@ public static class ClusterIdQuery
             await next(connection);
             return;
         }
-        await connection.Transport.Output.WriteAsync(Encoding.UTF8.GetBytes(clusterId + "\n"));
+        await connection.Transport.Output.WriteAsync(Encoding.UTF8.GetBytes($"{clusterId}\n{SelfJudgeCluster.Version}\n"));
         // To close first could drop the answer.
         await input.CopyToAsync(Stream.Null);
     });

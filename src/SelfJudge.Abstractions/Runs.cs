@@ -69,4 +69,18 @@ public sealed record RunStatus
     /// <summary>False where the run failed by its own recipe: to go on with it would end the same way.</summary>
     [Id(15)]
     public bool CanResume { get; init; } = true;
+
+    /// <summary>What it does besides steps; null where it does nothing of that kind.</summary>
+    [Id(16)]
+    public RunPhase? Phase { get; init; }
+
+    /// <summary>Its message, where that says what it is waiting for; else null.</summary>
+    public string? Waiting => State == RunState.Running && Message?.StartsWith("waiting for ", StringComparison.Ordinal) == true
+        ? Message : null;
 }
+
+/// <summary>Counted work besides a stage's steps, such as judging held-out pairs.</summary>
+/// <param name="SecondsLeft">An estimate; null until something is done.</param>
+[GenerateSerializer, Immutable, Alias("sj.RunPhase")]
+public sealed record RunPhase([property: Id(0)] string Name, [property: Id(1)] int Done, [property: Id(2)] int Count,
+    [property: Id(3)] double? SecondsLeft);

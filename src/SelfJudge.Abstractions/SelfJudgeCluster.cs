@@ -10,6 +10,12 @@ public static class SelfJudgeCluster
     /// <summary>Cluster id and service id of silos that are given no others.</summary>
     public const string DefaultId = "selfjudge";
 
+    /// <summary>The key in a call's <see cref="RequestContext"/> by which model hosts tell callers apart, to share their time.</summary>
+    public const string CallerKey = "sj.caller";
+
+    /// <summary>This program's version. Silos and consoles of one cluster have the same.</summary>
+    public static string Version { get; } = typeof(SelfJudgeCluster).Assembly.GetName().Version!.ToString(3);
+
     /// <summary>
     /// Lets our exceptions travel between processes as what they are. Silos have it; a client of the cluster needs it too. One whose
     /// type the client does not have keeps its message. A grain that falls silent is reported too (<see cref="LongCalls"/>).

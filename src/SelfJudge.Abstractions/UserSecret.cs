@@ -100,7 +100,8 @@ public sealed class UserSecret : Credentials
         catch (IOException e)
         {
             throw new AuthenticationException($"whoever listens at {silo} is no silo that asks for a user's secret; one that other "
-                + $"machines reach asks for a certificate (--tls-cert): {e.Message}", e);
+                + $"machines reach asks for a certificate (--tls-cert), and the first release of 0.1.0 does not understand this version, "
+                + $"{SelfJudgeCluster.Version}: {e.Message}", e);
         }
         throw new AuthenticationException(
             $"the silo at {silo} is another user's: it does not have the secret that you have in {_file}");

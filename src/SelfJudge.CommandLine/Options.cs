@@ -75,7 +75,7 @@ public static class Options
     public static DnsEndPoint? ParseAddress(string text) =>
         !text.Contains('/', StringComparison.Ordinal) && text.LastIndexOf(':') is > 0 and var colon
             && ushort.TryParse(text[(colon + 1)..], NumberStyles.None, CultureInfo.InvariantCulture, out var port) && port > 0
-            ? new DnsEndPoint(text[..colon], port) : null;
+            ? new DnsEndPoint(text[..colon] is ['[', _, .., ']'] ? text[1..(colon - 1)] : text[..colon], port) : null;
 
     /// <summary>Has an option's or argument's values checked as they are parsed.</summary>
     /// <param name="problem">What is wrong with a value; null where nothing is.</param>

@@ -29,6 +29,7 @@ internal static class HealthEndpoint
             status = word,
             model_host = status is null ? null : app.Services.GetRequiredService<IModelHost>().Name,
             store = app.Services.GetService<StoreWatch>() is { } watch ? watch.IsAway ? "away" : "answers" : null,
+            waiting_runs = app.Services.GetService<RunWatch>()?.Waiting,
             queue_length = status?.QueueLength,
             busy_seconds = busy,
             last_batch_finished_seconds_ago = idle,

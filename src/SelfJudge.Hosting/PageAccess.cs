@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Authorization;
@@ -46,7 +47,7 @@ internal static class PageAccess
         });
         // Else a stranger's site could have a browser on this machine read the pages for it, by a name of its own that leads here.
         builder.Services.AddHostFiltering(filter => filter.AllowedHosts =
-            [.. Loopback, $"{options.Advertise}", .. certificate is null ? [] : NamesOf(certificate)]);
+            [.. Loopback, HostOf(options.Advertise!), .. certificate is null ? [] : NamesOf(certificate)]);
         if (options.Tokens is not { } tokens)
             return;
         builder.Services.AddSingleton(tokens);
@@ -88,7 +89,10 @@ internal static class PageAccess
 
     private static AuthorizationPolicy For(AccessRole role) => new AuthorizationPolicyBuilder().RequireRole($"{role}").Build();
 
+    private static string HostOf(IPAddress address) =>
+        address.AddressFamily == AddressFamily.InterNetworkV6 ? $"[{address}]" : $"{address}";
+
     private static IEnumerable<string> NamesOf(X509Certificate2 certificate) =>
         certificate.Extensions.OfType<X509SubjectAlternativeNameExtension>().SelectMany(names =>
-            names.EnumerateDnsNames().Concat(names.EnumerateIPAddresses().Select(a => $"{a}")));
+            names.EnumerateDnsNames().Concat(names.EnumerateIPAddresses().Select(HostOf)));
 }

@@ -18,13 +18,12 @@ internal static partial class RunsEndpoint
 
     public static void MapRuns(this WebApplication app, ServerOptions options)
     {
+        app.MapGet("/api/runs", (IGrainFactory grains) => Answer(() => List(grains))).Needs(AccessRole.Look, options);
         // Without tokens every user of the machine could have the silo's user write files.
         if (options.Tokens is null)
             return;
         app.MapPost("/runs", (NewRun run, HttpContext context, IGrainFactory grains, ILogger<NewRun> audit) =>
             Answer(() => Begin(run, CallerOf(context), grains, audit))).Needs(AccessRole.Submit, options);
-        foreach (var path in new[] { "/runs", "/api/runs" })
-            app.MapGet(path, (IGrainFactory grains) => Answer(() => List(grains))).Needs(AccessRole.Look, options);
         app.MapGet("/runs/{run}", (string run, IGrainFactory grains) =>
             Answer(() => Show(run, grains))).Needs(AccessRole.Look, options);
         app.MapPost("/runs/{run}/cancel", (string run, HttpContext context, IGrainFactory grains, ILogger<NewRun> audit) =>
@@ -63,6 +62,8 @@ internal static partial class RunsEndpoint
 
     private static async Task<IResult> Cancel(string run, Caller caller, IGrainFactory grains, ILogger audit)
     {
+        if ((await grains.GetGrain<IRunGrain>(run).GetStatus()).Folder.Length == 0)
+            return Results.NotFound();
         if (caller.Role < AccessRole.Administer && !await grains.GetGrain<ICallerGrain>(caller.Name).Has(run))
             throw new UnauthorizedAccessException($"{caller.Name} has no run {run} under way; who may administer cancels those of others");
         await grains.GetGrain<IRunGrain>(run).Cancel();

@@ -7,6 +7,7 @@ using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Console;
+using Microsoft.Extensions.Options;
 using OpenTelemetry.Metrics;
 using Orleans.Configuration;
 using Orleans.Dashboard;
@@ -49,8 +50,10 @@ public sealed class SelfJudgeServer : IAsyncDisposable
     public static readonly TimeSpan LongestEnd = TimeSpan.FromSeconds(20);
 
     private readonly WebApplication _app;
+    private readonly ReservedPorts _ports;
 
-    private SelfJudgeServer(WebApplication app, ServerOptions options) => (_app, Options) = (app, options);
+    private SelfJudgeServer(WebApplication app, ServerOptions options, ReservedPorts ports) =>
+        (_app, Options, _ports) = (app, options, ports);
 
     /// <summary>The options with the ports that were taken.</summary>
     public ServerOptions Options { get; }
@@ -71,12 +74,12 @@ public sealed class SelfJudgeServer : IAsyncDisposable
         if (requested is { Tokens.MaySubmit: true, Roots: null })
             throw new AuthenticationException("a token that may submit needs --runs-root and --models-root: else its holder has the silo "
                 + "write and read whatever its user can");
-        var free = FreePorts(requested.Listen, 3);
+        var free = new ReservedPorts(requested.Listen, 3);
         var options = requested with
         {
-            SiloPort = requested.SiloPort != 0 ? requested.SiloPort : free[0],
-            GatewayPort = requested.GatewayPort != 0 ? requested.GatewayPort : free[1],
-            HttpPort = requested.HttpPort != 0 ? requested.HttpPort : free[2],
+            SiloPort = requested.SiloPort != 0 ? requested.SiloPort : free.Numbers[0],
+            GatewayPort = requested.GatewayPort != 0 ? requested.GatewayPort : free.Numbers[1],
+            HttpPort = requested.HttpPort != 0 ? requested.HttpPort : free.Numbers[2],
             Advertise = requested.Advertise ?? requested.Listen,
             Credentials = requested.Credentials ?? UserSecret.OpenOrMake(),
         };
@@ -91,8 +94,9 @@ public sealed class SelfJudgeServer : IAsyncDisposable
         if (options.LogToConsole)
             builder.Logging.AddSimpleConsole(c => (c.SingleLine, c.ColorBehavior) = (true, LoggerColorBehavior.Disabled))
                 .AddFilter(level => level >= LogLevel.Warning).AddFilter("SelfJudge", LogLevel.Information)
-                .ClearProviders().Services.AddSingleton<ILoggerProvider>(s =>
-                    new OutageLogFilter(ActivatorUtilities.CreateInstance<ConsoleLoggerProvider>(s), () => storeWatch));
+                .ClearProviders().Services.AddSingleton<ILoggerProvider>(s => new StartLogFilter(
+                    new OutageLogFilter(ActivatorUtilities.CreateInstance<ConsoleLoggerProvider>(s), () => storeWatch),
+                    s.GetRequiredService<TimeProvider>()));
         if (options.ModelHost is { } modelHost)
         {
             builder.Services.AddSingleton(s => new ModelHost(modelHost, s.GetRequiredService<TimeProvider>()));
@@ -108,22 +112,28 @@ public sealed class SelfJudgeServer : IAsyncDisposable
         if (options.Store is { } store)
         {
             builder.Services.Configure<HostOptions>(o => o.ShutdownTimeout = OrderedEnd);
-            builder.Services.AddHostedService<RunWatch>();
-            builder.Services.AddSingleton<MembershipWatch>().AddHostedService(s => s.GetRequiredService<MembershipWatch>());
+            builder.Services.AddSingleton<RunWatch>().AddHostedService(s => s.GetRequiredService<RunWatch>());
             builder.Services.AddSingleton(store).AddSingleton<StoreWatch>().AddHostedService(s => s.GetRequiredService<StoreWatch>());
         }
+        if (options.Store is not null || options.Primary is not null)
+            builder.Services.AddSingleton<MembershipWatch>().AddHostedService(s => s.GetRequiredService<MembershipWatch>());
+        builder.Services.AddSingleton<HealthInstruments>();
         builder.Services.AddOpenTelemetry().WithMetrics(m =>
             m.AddMeter(RunInstruments.MeterName, "Microsoft.Orleans").SetMaxMetricStreams(MetricStreams)
                 .AddView("*", new MetricStreamConfiguration { CardinalityLimit = SeriesPerInstrument }).AddPrometheusExporter());
         var app = builder.Build();
         storeWatch = app.Services.GetService<StoreWatch>();
+        // Only from then on: Orleans has one limit for every deactivation and migration.
+        if (options.Store is not null)
+            app.Lifetime.ApplicationStopping.Register(() =>
+                app.Services.GetRequiredService<IOptions<GrainCollectionOptions>>().Value.DeactivationTimeout = DrainTime);
         PageAccess.Use(app, options);
         app.MapHealth();
         app.MapHosts(options);
         app.MapRuns(options);
         app.MapPrometheusScrapingEndpoint("/metrics").Needs(AccessRole.Metrics, options);
         app.MapOrleansDashboard("/dashboard");
-        return new SelfJudgeServer(app, options);
+        return new SelfJudgeServer(app, options, free);
     }
 
     /// <exception cref="IOException">The cluster's store cannot be reached.</exception>
@@ -138,13 +148,14 @@ public sealed class SelfJudgeServer : IAsyncDisposable
         await _app.StartAsync(cancellation);
         // What a model host does is to be seen before, and without, a run that trains on it.
         _ = _app.Services.GetRequiredService<RunInstruments>();
+        _ = _app.Services.GetRequiredService<HealthInstruments>();
         _app.Services.GetRequiredService<FetchedModels>().Clean();
     }
 
     /// <summary>Ends when the device of the model host hangs, which only the end of the process helps. Null without a model host.</summary>
     public Task? DeviceHung => _app.Services.GetService<HostWatch>()?.Hung;
 
-    /// <summary>Ends when the cluster's store no longer lists this silo, which then has to start anew. Null without a store.</summary>
+    /// <summary>Ends when the cluster's membership is lost, and this silo has to start anew. Null for a first silo.</summary>
     public Task? Forgotten => _app.Services.GetService<MembershipWatch>()?.Forgotten;
 
     /// <summary>Ends when it is cancelled, and everything has been stopped.</summary>
@@ -152,6 +163,7 @@ public sealed class SelfJudgeServer : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
+        _ports.Dispose();
         await _app.StopAsync();
         await _app.DisposeAsync();
     }
@@ -172,7 +184,12 @@ public sealed class SelfJudgeServer : IAsyncDisposable
     {
         if (options.Store is { } outside)
         {
-            silo.Services.AddSingleton(new RunGrainOptions { GoesOnByItself = true, Store = outside.Product });
+            silo.Services.AddSingleton(s => new RunGrainOptions
+            {
+                GoesOnByItself = true,
+                Store = outside.Product,
+                IsStoreAway = () => s.GetRequiredService<StoreWatch>().IsAway,
+            });
             silo.Services.AddSingleton(new PromptGrainOptions { ResendAfter = ResendPeriod });
         }
         silo.AddSelfJudgeGrains(options.ModelHost?.Name);
@@ -192,7 +209,6 @@ public sealed class SelfJudgeServer : IAsyncDisposable
         if (options.Store is { } store)
         {
             silo.Configure<ClusterMembershipOptions>(Attend);
-            silo.Configure<GrainCollectionOptions>(o => o.DeactivationTimeout = DrainTime);
             store.Configure(silo);
             return;
         }
@@ -218,16 +234,6 @@ public sealed class SelfJudgeServer : IAsyncDisposable
         membership.IAmAliveTablePublishTimeout = TimeSpan.FromSeconds(5);
         membership.DefunctSiloExpiration = TimeSpan.FromHours(1);
         membership.DefunctSiloCleanupPeriod = TimeSpan.FromHours(1);
-    }
-
-    // Held together, so that they differ. Between here and their use another process could take one, which then shows.
-    private static int[] FreePorts(IPAddress address, int count)
-    {
-        var listeners = Enumerable.Range(0, count).Select(_ => new TcpListener(address, 0)).ToList();
-        listeners.ForEach(l => l.Start());
-        var ports = listeners.Select(l => ((IPEndPoint)l.LocalEndpoint).Port).ToArray();
-        listeners.ForEach(l => l.Dispose());
-        return ports;
     }
 
     private sealed class OwnersLifetime : IHostLifetime

@@ -47,6 +47,8 @@ public sealed class PostgresTablesTests : IDisposable
         Assert.Equal(first, await directory.Register(second));
         Assert.Equal(first, await directory.Register(third, second));
         Assert.Equal(third, await directory.Register(third, first));
+        Assert.Equal(30, (await directory.Register(second))!.MembershipVersion.Value);
+        Assert.Equal(30, (await directory.Lookup(Grain))!.MembershipVersion.Value);
         await directory.Unregister(first);
         Assert.Equal(third, await directory.Lookup(Grain));
         Assert.Null(await others.Lookup(Grain));
@@ -65,5 +67,6 @@ public sealed class PostgresTablesTests : IDisposable
         GrainId = Grain,
         SiloAddress = SiloAddress.New(IPAddress.Loopback, port, 1),
         ActivationId = ActivationId.NewId(),
+        MembershipVersion = new MembershipVersion(10 * port),
     };
 }

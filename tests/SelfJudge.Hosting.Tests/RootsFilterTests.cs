@@ -24,6 +24,7 @@ public sealed class RootsFilterTests
             "PromptRequest.JudgeTemplates", // goes on in a JudgeRequest
             "RunRequest.Folder", "RunRequest.Recipe",
             "TemplateFiles.Hashes",
+            "TemplateJudgment.Principle", // a word in a verdict, and no file
             "TournamentRequest.Templates", // so does this
         ], found);
 

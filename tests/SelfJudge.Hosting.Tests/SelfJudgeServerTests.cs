@@ -2,6 +2,7 @@ using System.Net;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Orleans.Streams;
+using SelfJudge.Abstractions;
 using SelfJudge.Grains.Prompts;
 using SelfJudge.Grains.Training;
 using SelfJudge.Modeling.Hosting;
@@ -37,6 +38,14 @@ public sealed partial class SelfJudgeServerTests : IAsyncLifetime
         await _server.DisposeAsync();
         _http.Dispose();
         _folder.Dispose();
+    }
+
+    [Fact]
+    public async Task A_silo_tells_its_version_and_lists_runs_without_tokens()
+    {
+        Assert.Equal(("selfjudge", SelfJudgeCluster.Version), await ClusterIdQuery.Ask(
+            new IPEndPoint(IPAddress.Loopback, _server.Options.GatewayPort), _server.Options.Credentials!, default));
+        Assert.Equal("[]", await _http.GetStringAsync("api/runs"));
     }
 
     [Fact]
@@ -97,6 +106,9 @@ public sealed partial class SelfJudgeServerTests : IAsyncLifetime
             l.StartsWith("model_host_trained_tokens", StringComparison.Ordinal));
         await AssertMonitored();
         await trainer.Release();
+        // The alert for a run that stands relies on this.
+        for (deadline = DateTime.UtcNow.AddSeconds(20); (await Series("step_time")).Count > 0; await Task.Delay(50))
+            Assert.True(DateTime.UtcNow < deadline, "the figures of a stage outlive it");
     }
 
     // What the alerts and the dashboard of deploy/monitoring ask Prometheus for.
@@ -110,7 +122,7 @@ public sealed partial class SelfJudgeServerTests : IAsyncLifetime
         Assert.All(watched, name => Assert.Matches($"(?m)^{name}[{{ ]", metrics));
     }
 
-    [GeneratedRegex(@"\b(?:(?:model_host|orleans|idle_ratio|policy)_[a-z_]+|step_time|loss)\b")]
+    [GeneratedRegex(@"\b(?:(?:model_host|orleans|idle_ratio|policy|silo_memory)_[a-z_]+|step_time|loss)\b")]
     private static partial Regex Metric();
 
     private async Task<List<string>> Series(string name) =>

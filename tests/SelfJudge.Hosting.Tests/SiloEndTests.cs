@@ -1,5 +1,8 @@
 using System.Diagnostics;
 using System.Net;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Options;
+using Orleans.Configuration;
 using SelfJudge.Abstractions;
 using SelfJudge.Hosting.Clustering;
 using SelfJudge.Modeling.Hosting;
@@ -44,6 +47,9 @@ public sealed class SiloEndTests
             new Cohort("batch", 2, 0)), CancellationToken.None);
         await Task.Delay(TimeSpan.FromSeconds(1));
         Assert.False(half.IsCompleted);
+        // The hurry is for its end alone.
+        var limits = server.Services.GetRequiredService<IOptions<GrainCollectionOptions>>().Value;
+        Assert.Equal(new GrainCollectionOptions().DeactivationTimeout, limits.DeactivationTimeout);
         var ending = Stopwatch.StartNew();
         await server.DisposeAsync();
         Assert.InRange(ending.Elapsed, TimeSpan.Zero, SelfJudgeServer.LongestEnd);

@@ -10,6 +10,17 @@ public sealed class ClusterTests(UninterruptedRun uninterrupted) : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
+    [Fact(Explicit = true)]
+    public async Task When_the_first_silo_dies_the_others_say_so_and_end()
+    {
+        await using var first = await Silo.Start(_folder, "--no-model-host");
+        await using var other = await Silo.Start(_folder, "--primary", first.Address);
+        await first.Kill();
+        var ended = await other.Process.End();
+        Assert.Equal(1, ended.ExitCode);
+        Assert.StartsWith($"the first silo, at {first.Address}, has ended, so this one ends too", ended.Errors);
+    }
+
     [Fact]
     public async Task Two_silos_share_the_work_and_models_are_where_the_model_host_is()
     {

@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using k8s;
+using k8s.Models;
 using SelfJudge.SystemTests.Processes;
 using SelfJudge.Tests.Shared;
 
@@ -9,6 +10,18 @@ namespace SelfJudge.SystemTests;
 public sealed partial class DeploymentTests
 {
     private static readonly string Deploy = Path.Combine(TestData.RepositoryRoot(), "deploy");
+
+    [Fact]
+    public void Pods_have_what_runs_depend_on()
+    {
+        static T Read<T>(string name) =>
+            KubernetesYaml.LoadAllFromString(File.ReadAllText(Path.Combine(Deploy, "kubernetes", name))).OfType<T>().Single();
+        Assert.Equal("requests.cpu", Read<V1StatefulSet>("base/host.yaml").Spec.Template.Spec.Containers[0].Env
+            .Single(e => e.Name == "SELFJUDGE__WORKERS").ValueFrom.ResourceFieldRef.Resource);
+        static IEnumerable<(string, string)> Shared(V1PodSpec pod) => pod.Containers[0].VolumeMounts
+            .Where(m => pod.Volumes.Single(v => v.Name == m.Name).PersistentVolumeClaim is not null).Select(m => (m.Name, m.MountPath));
+        Assert.Equal(Shared(Read<V1Deployment>("base/pod.yaml").Spec.Template.Spec), Shared(Read<V1Job>("train.yaml").Spec.Template.Spec));
+    }
 
     [Fact]
     public void Kubernetes_knows_every_key_of_its_manifests()

@@ -76,14 +76,27 @@ public sealed class OutageTests(UninterruptedRun uninterrupted) : IDisposable
         await client.Until(() => SmallRun.NewestCheckpoint(Run) > 2, "a checkpoint");
         await hosting.Kill();
         await client.Line("note: waiting for a model host");
-        Assert.Contains("waiting for a model host", (await _folder.Client("show", Run)).Output);
+        Assert.DoesNotContain("deadlock", coordinating.Process.Output + hosting.Process.Output);
+        var step = (int)SmallRun.Metrics(Run)[^1]["step"]!;
+        Assert.Matches($"waiting for a model host.* {step}/", (await _folder.Client("show", Run)).Output);
+        Assert.Matches($"waiting for.* {step}/", (await _folder.Client("runs", "--cluster", coordinating.Gateway)).Output);
+        await Reported("waiting for a model host");
 
         await redis.Process.Kill();
+        await Reported("waiting for the cluster's Redis");
         Directory.Delete(_folder["appendonlydir"], recursive: true);
         await redis.StartAgain();
         var ended = await coordinating.Process.End();
         Assert.Equal(1, ended.ExitCode);
         Assert.StartsWith($"the Redis at {redis.Address} no longer lists this silo", ended.Errors);
+
+        async Task Reported(string reason)
+        {
+            using var patience = new CancellationTokenSource(TimeSpan.FromMinutes(1));
+            while (!(await coordinating.Metrics()).Contains($"reason=\"{reason}", StringComparison.Ordinal))
+                await Task.Delay(200, patience.Token);
+            Assert.StartsWith(reason, (string?)Assert.Single((await coordinating.Health())["waiting_runs"]!.AsObject()).Value);
+        }
     }
 
     [Fact(Explicit = true)]

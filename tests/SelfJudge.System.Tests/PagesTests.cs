@@ -83,6 +83,7 @@ public sealed class PagesTests : IDisposable
             new { recipe = Recipe, folder = "runs/x" } })
             Assert.Equal(HttpStatusCode.BadRequest, (await Post(Eve, "runs", wrong)).Status);
         Assert.Equal(HttpStatusCode.Forbidden, (await Post(Eve, $"runs/{run}/cancel", new { })).Status);
+        Assert.Equal(HttpStatusCode.NotFound, (await Post(Root, "runs/unknown/cancel", new { })).Status);
         Assert.Equal(HttpStatusCode.Accepted, (await Post(Root, $"runs/{run}/cancel", new { })).Status);
         while ((string)JsonNode.Parse(await Get(Ann, $"runs/{run}"))!["state"]! != "cancelled")
             await Task.Delay(50);

@@ -62,7 +62,7 @@ public sealed partial class TutorialTests : IDisposable
             if (!OperatingSystem.IsWindows())
                 File.SetUnixFileMode(_folder[$"tools/{name}"], UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
         }
-        Tool("huggingface-cli", $"cp -r '{TestData.Path("llama")}' model");
+        Tool("hf", $"cp -r '{TestData.Path("llama")}' model");
         Tool("curl", $"cp '{TestData.Path("preferences/hh.jsonl.gz")}' hh.jsonl.gz");
         Tool("dotnet", "exit 0");
         Tool("selfjudge", $"exec '{Programs.DotNet}' exec '{Programs.Client}' \"$@\"");

@@ -73,16 +73,19 @@ public sealed class UnsharedFoldersTests(UninterruptedRun uninterrupted) : IDisp
         // It sees the run's folder, and is there first: whatever does not look for the data begins, or goes on, on it.
         await using var other = await Silo.StartWithout([data], _folder, Host("other"));
         await using var first = await Silo.Start(_folder, Host("first"));
+        await using var second = await Silo.Start(_folder, Host("second"));
         await using var client = _folder.StartClient(["train", "--recipe", SmallRun.Recipe("self-judge-lora.yaml"), "--model",
             TestData.Path("llama"), "--out", Run, "--cluster", $"redis://{redis.Address}/ours",
-            .. SmallRun.Set($"data.prompts={data}/prompts.jsonl", "sampling.max_new_tokens=16", "stages.Self-Judge.steps=10",
+            .. SmallRun.Set($"data.prompts={data}/prompts.jsonl", "sampling.max_new_tokens=16", "stages.Self-Judge.steps=30",
                 "stages.Self-Judge.prompts=4", "stages.Self-Judge.samples=2")]);
         await client.Until(() => SmallRun.NewestCheckpoint(Run) > 1, "a checkpoint");
-        await using var second = await Silo.Start(_folder, Host("second"));
-        await first.Kill();
+        // Both are there from the start: on a slow machine the run would be over before another silo has joined.
+        var isOnFirst = (await first.Metrics()).Contains("step_time{", StringComparison.Ordinal);
+        await (isOnFirst ? first : second).Kill();
         var ended = await client.End();
         Assert.True(ended.ExitCode == 0, ended.ToString());
-        Assert.Equal(["first", "second"], SmallRun.Result(Run)["hosts"]!.AsArray().Single(h => (string)h!["stage"]! == "Self-Judge")!
+        Assert.Equal(isOnFirst ? ["first", "second"] : ["second", "first"],
+            SmallRun.Result(Run)["hosts"]!.AsArray().Single(h => (string)h!["stage"]! == "Self-Judge")!
             ["trained"]!.AsArray().Select(h => (string)h!));
     }
 

@@ -32,6 +32,8 @@ spec:
         - name: silo
           env:
             - {name: SELFJUDGE__MODEL_HOST, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
+            # Else their number would follow the node's size, and change the last bits of a run.
+            - {name: SELFJUDGE__WORKERS, valueFrom: {resourceFieldRef: {resource: requests.cpu}}}
           resources:
             requests: {cpu: "2", memory: 4Gi}
             limits: {memory: 16Gi}

@@ -9,6 +9,17 @@ spec:
       automountServiceAccountToken: false
       terminationGracePeriodSeconds: 60
       securityContext: {runAsNonRoot: true, runAsUser: 1654, runAsGroup: 1654, fsGroup: 1654, seccompProfile: {type: RuntimeDefault}}
+      # Many storage classes ignore fsGroup on shared volumes, and this namespace allows no root that could change their owner.
+      initContainers:
+        - name: runs-are-writable
+          image: selfjudge-silo
+          command:
+            - sh
+            - -c
+            - test -w /srv/runs || { echo "user 1654 cannot write the volume 'runs'; give it to that user on its storage"; exit 1; }
+          terminationMessagePolicy: FallbackToLogsOnError
+          securityContext: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}
+          volumeMounts: [{name: runs, mountPath: /srv/runs}]
       containers:
         - name: silo
           image: selfjudge-silo

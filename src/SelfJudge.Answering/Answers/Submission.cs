@@ -14,8 +14,8 @@ namespace SelfJudge.Answering.Answers;
 internal sealed class Submission(IReadOnlyList<IReadOnlyList<Turn>> prompts, SubmittedModel model, SamplingOptions sampling, int samples,
     ulong seed, MatchPrior prior, string output)
 {
-    // Enough to fill a host's batches, few enough that the first results come early.
-    private const int Window = 128;
+    // Prompts under way: few at first, so that results come early, and more with each result until they fill a host's batches.
+    private const int FirstWindow = 16, Window = 128;
 
     private readonly Answerer _answerer = new(model, sampling, samples, seed, prior);
 
@@ -45,7 +45,8 @@ internal sealed class Submission(IReadOnlyList<IReadOnlyList<Turn>> prompts, Sub
         var playing = new Queue<(int Index, Task<PromptOutcome> Outcome)>();
         for (var next = done; next < prompts.Count || playing.Count > 0;)
         {
-            for (; next < prompts.Count && playing.Count < Window; next++)
+            var window = Math.Min(Window, FirstWindow + next - playing.Count - done);
+            for (; next < prompts.Count && playing.Count < window; next++)
             {
                 var place = next;
                 playing.Enqueue((place, hosts.Do(place, host => _answerer.Play(grains, host, place, prompts[place], cancellation),

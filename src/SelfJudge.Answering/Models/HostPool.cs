@@ -27,6 +27,7 @@ internal sealed class HostPool(IGrainFactory grains, IReadOnlyList<ModelReferenc
         .Concat(judgeTemplates.Where(JudgeTemplate.IsFile)).Distinct().ToDictionary(t => t, ModelFiles.HashOf));
 
     private readonly CancellationTokenSource _over = new();
+    private readonly string _caller = $"{Guid.NewGuid():N}";
     private IModelOwner? _owner;
     private IReadOnlyList<string> _hosts = [];
     private TaskCompletionSource _lost = New();
@@ -53,6 +54,7 @@ internal sealed class HostPool(IGrainFactory grains, IReadOnlyList<ModelReferenc
     /// <exception cref="UserError">There is no model host any more.</exception>
     public async Task<T> Do<T>(int number, Func<string, Task<T>> work, CancellationToken cancellation)
     {
+        RequestContext.Set(SelfJudgeCluster.CallerKey, _caller);
         long? since = null;
         for (var attempt = 0; ; attempt++)
         {

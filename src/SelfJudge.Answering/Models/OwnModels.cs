@@ -14,10 +14,16 @@ internal sealed class OwnModels(IEnumerable<ModelReference> models) : IModelOwne
 
     public Task<string> FingerprintOf(string folder) => Task.Run(() => ModelFingerprint.Of(Own(folder)));
 
-    public Task<ModelFiles> FilesOf(string folder) =>
-        _files.GetOrAdd(Own(folder), f => new Lazy<Task<ModelFiles>>(() => Task.Run(() => ModelFiles.Of(f)))).Value;
+    public async Task<ModelFiles?> FilesOf(string folder)
+    {
+        var hashing = Hashed(folder);
+        return await Task.WhenAny(hashing, Task.Delay(TimeSpan.FromSeconds(20))) == hashing ? await hashing : null;
+    }
 
-    public async Task<byte[]> PartOf(string folder, string file, long from) => await (await FilesOf(folder)).Part(folder, file, from);
+    public async Task<byte[]> PartOf(string folder, string file, long from) => await (await Hashed(folder)).Part(folder, file, from);
+
+    private Task<ModelFiles> Hashed(string folder) =>
+        _files.GetOrAdd(Own(folder), f => new Lazy<Task<ModelFiles>>(() => Task.Run(() => ModelFiles.Of(f)))).Value;
 
     private string Own(string folder) =>
         _folders.Contains(folder) ? folder : throw new UnauthorizedAccessException($"{folder} is no model that this console asks about");

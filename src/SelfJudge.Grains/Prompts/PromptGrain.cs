@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Orleans.Concurrency;
+using Orleans.Serialization;
 using SelfJudge.Abstractions;
 using SelfJudge.Preferences.Judging;
 using SelfJudge.Preferences.Randomness;
@@ -18,8 +19,12 @@ namespace SelfJudge.Grains.Prompts;
 /// those of a step that is being written to disk wait here while the next one is played.
 /// </summary>
 [Reentrant, GrainType("prompt")]
-public sealed partial class PromptGrain(PromptGrainOptions options, ILogger<PromptGrain> logger) : Grain, IPromptGrain
+public sealed partial class PromptGrain(PromptGrainOptions options, Serializer serializer, ILogger<PromptGrain> logger)
+    : Grain, IPromptGrain
 {
+    // A memory stream drops a message of more than 1 MiB with all that were read beside it, and delivers up to 128 in one call.
+    private const int MostStreamedBytes = 256 << 10;
+
     private readonly Dictionary<(long Epoch, int Step), Handover> _unacknowledged = [];
     private ((long Epoch, int Step)? At, Task<PromptOutcome>? Outcome) _play; // in training at an epoch and a step
 
@@ -242,8 +247,9 @@ public sealed partial class PromptGrain(PromptGrainOptions options, ILogger<Prom
             DeactivateOnIdle();
     }
 
-    private Task Publish(TripletBatch batch) =>
-        this.GetStreamProvider(TripletStream.Provider).GetStream<TripletBatch>(TripletStream.Of(batch.RunId)).OnNextAsync(batch);
+    private Task Publish(TripletBatch batch) => serializer.SerializeToArray(batch).Length > MostStreamedBytes
+        ? GrainFactory.GetGrain<ITripletReceiver>(batch.RunId).Receive(batch)
+        : this.GetStreamProvider(TripletStream.Provider).GetStream<TripletBatch>(TripletStream.Of(batch.RunId)).OnNextAsync(batch);
 
     private void Forget((long Epoch, int Step) handedOver)
     {

@@ -1,3 +1,4 @@
+using Orleans.Concurrency;
 using SelfJudge.Abstractions;
 using SelfJudge.Runs.Models;
 
@@ -23,18 +24,19 @@ public interface IModelLoaderGrain : IGrainWithStringKey
 [GenerateSerializer, Immutable, Alias("sj.TemplateFiles")]
 public sealed record TemplateFiles([property: Id(0)] IReadOnlyDictionary<string, string> Hashes);
 
-/// <summary>Who has models, and sends them to model hosts that do not see them.</summary>
+/// <summary>Who has models, and sends them to model hosts that do not see them. One host does not wait for another.</summary>
 [Alias("sj.IModelOwner")]
 public interface IModelOwner : IGrainObserver
 {
     /// <summary>What is quickly found out, and tells a folder from almost all others.</summary>
-    [Alias("FingerprintOf"), ResponseTimeout("00:02:00")]
+    [Alias("FingerprintOf"), ResponseTimeout("00:02:00"), AlwaysInterleave]
     Task<string> FingerprintOf(string folder);
 
-    [Alias("FilesOf"), ResponseTimeout("00:10:00")]
-    Task<ModelFiles> FilesOf(string folder);
+    /// <summary>Null while they are still being hashed, which may take any time: ask again.</summary>
+    [Alias("FilesOf"), ResponseTimeout("00:02:00"), AlwaysInterleave]
+    Task<ModelFiles?> FilesOf(string folder);
 
     /// <summary>A part of a file, from a byte on; nothing behind its end.</summary>
-    [Alias("PartOf"), ResponseTimeout("00:02:00")]
+    [Alias("PartOf"), ResponseTimeout("00:02:00"), AlwaysInterleave]
     Task<byte[]> PartOf(string folder, string file, long from);
 }

@@ -20,10 +20,9 @@ public sealed class ModelLoaderGrain(IModelHost host, FetchedModels fetched) : G
         if (model.Folder is { } folder && !await IsSame(folder, owner))
             try
             {
-                model = model with
-                {
-                    Folder = await fetched.Find(folder, await owner.FilesOf(folder), (file, from) => owner.PartOf(folder, file, from))
-                };
+                if (await owner.FilesOf(folder) is not { } files)
+                    return false;
+                model = model with { Folder = await fetched.Find(folder, files, (file, from) => owner.PartOf(folder, file, from)) };
             }
             catch (ModelOnItsWayException)
             {

@@ -22,8 +22,7 @@ public sealed class PolicyReplicaGrain(IModelHost host) : Grain, IPolicyReplicaG
         var encoder = host.EncoderOf(request.Model);
         var prompt = encoder.EncodePrompt(request.Turns, request.Sampling.MaxNewTokens);
         var sampled = await HostCalls.WithBackOff(host.Time, () =>
-            host.SampleAsync(request.Model, new SamplePrompt(prompt, request.Seeds, request.Sampling), request.Cohort,
-                cancellation), cancellation);
+            host.SampleAsync(request.Model, Asked(request, prompt), request.Cohort, cancellation), cancellation);
         return new SampleResponse(prompt,
             [.. sampled.Select(s => new Completion(s.Ids, s.LogProbs, s.Finish, s.Seed, s.PolicyVersion, encoder.Tokenizer.Decode(s.Ids)))],
             encoder.Tokenizer.Fingerprint);
@@ -32,7 +31,7 @@ public sealed class PolicyReplicaGrain(IModelHost host) : Grain, IPolicyReplicaG
     public async IAsyncEnumerable<string> Stream(SampleRequest request, [EnumeratorCancellation] CancellationToken cancellation)
     {
         var encoder = host.EncoderOf(request.Model);
-        var prompt = new SamplePrompt(encoder.EncodePrompt(request.Turns, request.Sampling.MaxNewTokens), request.Seeds, request.Sampling);
+        var prompt = Asked(request, encoder.EncodePrompt(request.Turns, request.Sampling.MaxNewTokens));
         var (ids, shown) = (new List<int>(), "");
         await foreach (var id in host.StreamAsync(request.Model, prompt, cancellation))
         {
@@ -64,4 +63,7 @@ public sealed class PolicyReplicaGrain(IModelHost host) : Grain, IPolicyReplicaG
         return new LogProbsResponse([.. sequences.Zip(logProbs, (s, p) => new ResponseLogProb(p, s.Response.Length, s.Prompt.Length))],
             host.DescriptionOf(request.Model).Config.MaxPositionEmbeddings);
     }
+
+    private static SamplePrompt Asked(SampleRequest request, int[] prompt) =>
+        new(prompt, request.Seeds, request.Sampling) { Caller = RequestContext.Get(SelfJudgeCluster.CallerKey) as string ?? "" };
 }

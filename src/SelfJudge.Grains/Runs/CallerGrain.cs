@@ -56,10 +56,35 @@ public sealed class CallerGrain([PersistentState("caller")] IPersistentState<Cal
                     throw new UnauthorizedAccessException($"{told}, and with this run would have {wanted}");
             }
         }
-        await Begin(GrainFactory.GetGrain<IRunGrain>(run), request);
-        mine[run] = prompts ?? 0;
-        await state.WriteStateAsync();
+        // Written first: a run must not be under way without an owner who can cancel it.
+        var isNew = mine.TryAdd(run, prompts ?? 0);
+        await Write();
+        try
+        {
+            await Begin(GrainFactory.GetGrain<IRunGrain>(run), request);
+        }
+        // Where only the answer is missing, it may have begun.
+        catch (Exception e) when (isNew && e is not (TimeoutException or OrleansException))
+        {
+            mine.Remove(run);
+            await Write();
+            throw;
+        }
         return run;
+    }
+
+    // After a failure the next call reads what is stored.
+    private async Task Write()
+    {
+        try
+        {
+            await state.WriteStateAsync();
+        }
+        catch
+        {
+            DeactivateOnIdle();
+            throw;
+        }
     }
 
     // It may go over to another silo first.

@@ -9,13 +9,14 @@ using SelfJudge.Preferences.Statistics;
 using SelfJudge.Preferences.Templates;
 using SelfJudge.Runs.Folders;
 using SelfJudge.Runs.Judging;
+using SelfJudge.Runs.Logs;
 using SelfJudge.World;
 
 namespace SelfJudge.Grains.Runs;
 
 /// <summary>Win rates of a run's policies against its baseline, by the judge that its recipe names.</summary>
 internal sealed class RunComparison(string runId, RunRequest request, Recipe recipe, EvaluationJudge judge,
-    IReadOnlyList<IReadOnlyList<Turn>> prompts, PolicyScores baseline, IGrainFactory grains) : IDisposable
+    IReadOnlyList<IReadOnlyList<Turn>> prompts, PolicyScores baseline, IGrainFactory grains, PhaseMeter phase) : IDisposable
 {
     private readonly Dictionary<PolicyScores, Estimate> _known = new() { [baseline] = new Estimate(0.5, 0.5, 0.5) };
     private readonly List<PairJudgment> _judgments = [];
@@ -64,9 +65,10 @@ internal sealed class RunComparison(string runId, RunRequest request, Recipe rec
         var opened = _opened ??= await Open();
         using var abandon = new CancellationTokenSource();
         var batch = $"{runId}//evaluation/judge/{policy.Name}";
+        phase.Begin($"judging {policy.Name}", prompts.Count);
         var judging = prompts.Select((prompt, i) => opened is ReplicaJudge model && recipe.Deterministic
             ? model.Judge(prompt, policy.Answers[i], baseline.Answers[i], new Cohort(batch, prompts.Count, i), abandon.Token)
-            : opened.Judge(prompt, policy.Answers[i], baseline.Answers[i], abandon.Token)).ToList();
+            : opened.Judge(prompt, policy.Answers[i], baseline.Answers[i], abandon.Token)).Select(pair => phase.Count(pair)).ToList();
         try
         {
             await FirstFailure.OrAll(judging);

@@ -19,7 +19,7 @@ namespace SelfJudge.Grains.Runs;
 /// <summary>The end of a run: every stage's model answers held-out prompts, some of them by tournament too, a judge compares the answers,
 /// and result and report are written.</summary>
 internal sealed class RunEvaluation(string runId, RunRequest request, Recipe recipe, RunFolder folder, IReadOnlyList<StageSummary> stages,
-    TrainingData data, IGrainFactory grains, Action<string> warn)
+    TrainingData data, IGrainFactory grains, PhaseMeter phase, Action<string> warn)
 {
     private const int ExamplePrompts = 6, BracketSamples = 8, TripletsOfStage = 3;
 
@@ -86,7 +86,7 @@ internal sealed class RunEvaluation(string runId, RunRequest request, Recipe rec
         var triplets = stages.Aggregate(TripletCounts.None, (sum, s) => sum + s.Triplets);
         var baseline = _scores.Find(s => s.Name == recipe.Evaluation?.Baseline);
         using var comparison = baseline is null ? null
-            : new RunComparison(runId, request, recipe, EvaluationJudge.Of(recipe), _prompts, baseline, grains);
+            : new RunComparison(runId, request, recipe, EvaluationJudge.Of(recipe), _prompts, baseline, grains, phase);
         var policies = new List<PolicyResult>();
         foreach (var scores in comparison is null ? [] : _scores)
             policies.Add(scores.With(await comparison!.WinRateOf(scores)));
@@ -144,7 +144,8 @@ internal sealed class RunEvaluation(string runId, RunRequest request, Recipe rec
         var models = await Load(stage);
         var samples = selfRejection.DefaultIfEmpty(1).Max();
         using var abandon = new CancellationTokenSource();
-        var answering = _prompts.Select((prompt, i) => Answer(Request(models, stage, prompt, i, samples), stage, abandon.Token))
+        phase.Begin($"answers of {stage}", _prompts.Count);
+        var answering = _prompts.Select((p, i) => phase.Count(Answer(Request(models, stage, p, i, samples), stage, abandon.Token)))
             .ToList();
         try
         {
@@ -169,8 +170,9 @@ internal sealed class RunEvaluation(string runId, RunRequest request, Recipe rec
                 _selfRejection.Add((stage, 1, first, null));
                 continue;
             }
+            phase.Begin($"{stage}, tournaments of {n}", n == samples ? 0 : outcomes.Length);
             var brackets = n == samples ? [.. outcomes.Select(o => o.Bracket)]
-                : await Task.WhenAll(outcomes.Select((o, i) => Play(models, stage, o, i, n)));
+                : await Task.WhenAll(outcomes.Select((o, i) => phase.Count(Play(models, stage, o, i, n))));
             var scores = Score($"{stage} + self-rejection N={n}", outcomes.Zip(brackets, (o, b) => o.Completions[b.Champion]));
             _selfRejection.Add((stage, n, scores, gold[0].Count == 0 ? null
                 : SelectionQuality.Mean([.. brackets.Select((b, i) => SelectionQuality.Of(b, [.. gold.Take(n).Select(g => g[i])]))])));

@@ -44,7 +44,7 @@ internal sealed partial class RunExecution
                         hosts.DoWithout(name, failure);
                 hosts.LookForMoreNowAndThen();
                 playing = step < Last() ? PlayAll(stage, data, opening, hosts, step + 1, version, abandon.Token) : null;
-                Progress(await Trainer.FinishStep(step));
+                Progress(await Follow(Trainer.FinishStep(step)));
             }
             return await RunSteps(); // what learns from samples gathered before
         }

@@ -163,7 +163,8 @@ internal sealed partial class RunExecution(string runId, RunRequest request, Rec
         IsUnderWay = true;
         GoOnFrom(0);
         await TripletLog.FinishAsync(_folder);
-        await new RunEvaluation(runId, request, recipe, _folder, _finished, data, grains, _warnings.Add).Run(Elapsed);
+        _evaluating = new PhaseMeter(time);
+        await new RunEvaluation(runId, request, recipe, _folder, _finished, data, grains, _evaluating, _warnings.Add).Run(Elapsed);
     }
 
     // The trainer writes into the run's folder: it is on this silo where that has a model host, and else on one that sees the folder.
@@ -223,6 +224,7 @@ internal sealed partial class RunExecution(string runId, RunRequest request, Rec
             Message = message ?? (state == RunState.Running ? Awaited : null)
                 ?? (_warnings.Count == 0 ? null : string.Join('\n', _warnings)),
             CanResume = canResume,
+            Phase = IsOver ? null : _measuring ?? _evaluating?.Current,
         };
     }
 
@@ -254,11 +256,11 @@ internal sealed partial class RunExecution(string runId, RunRequest request, Rec
         _mark = (time.GetTimestamp(), opening.StepsDone, 0);
         _last = new StepOutcome(opening.StepsDone, opening.PolicyVersion, new Dictionary<string, double>(), 0, 0, opening.Triplets,
             opening.Steps, null);
-        if (stage.Spec.IsRollout && await Trainer.CheckJudge() is { } warning)
+        if (stage.Spec.IsRollout && await Follow(Trainer.CheckJudge()) is { } warning)
             _warnings.Add(warning);
         if (!await (stage.Spec.IsRollout ? RunRollouts(stage, data, opening) : RunSteps()))
             return false;
-        _finished.Add(await Trainer.FinishStage(_epoch));
+        _finished.Add(await Follow(Trainer.FinishStage(_epoch)));
         AtomicFolder.WriteFile(_folder.StageResults, JsonSerializer.Serialize(_finished, Json));
         return true;
     }
@@ -269,7 +271,7 @@ internal sealed partial class RunExecution(string runId, RunRequest request, Rec
         {
             if (IsToEnd)
                 return false;
-            Progress(await Trainer.TrainOnData(_epoch));
+            Progress(await Follow(Trainer.TrainOnData(_epoch)));
         }
         return true;
     }

@@ -165,4 +165,10 @@ public sealed record RunGrainOptions
 
     /// <summary>What keeps the cluster's state apart from its silos, such as Redis; null where nothing does.</summary>
     public string? Store { get; init; }
+
+    /// <summary>Whether it does not answer at the moment.</summary>
+    public Func<bool> IsStoreAway { get; init; } = () => false;
+
+    /// <summary>What runs say meanwhile; null while it answers.</summary>
+    public string? WaitingForStore => IsStoreAway() ? $"waiting for the cluster's {Store}" : null;
 }

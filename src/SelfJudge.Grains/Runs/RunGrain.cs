@@ -23,6 +23,7 @@ public sealed partial class RunGrain([PersistentState("run")] IPersistentState<R
 {
     private static readonly TimeSpan KeepAlivePeriod = TimeSpan.FromMinutes(1), AnswerLimit = TimeSpan.FromSeconds(5);
 
+    private readonly LoggedStep _logged = new();
     private RunExecution? _execution;
     private IGrainTimer? _keepAlive;
     private Task _recording = Task.CompletedTask;
@@ -111,7 +112,7 @@ public sealed partial class RunGrain([PersistentState("run")] IPersistentState<R
         if (_execution is { IsAbandoned: true })
             throw new SiloUnavailableException($"run {this.GetPrimaryKeyString()} is carried on elsewhere: ask again");
         var reached = isWritten ? state.State.State : RunState.Running;
-        return _execution?.Status(reached, state.State.Message, !state.State.IsRecipesFault) ?? new RunStatus
+        var status = _execution?.Status(reached, state.State.Message, !state.State.IsRecipesFault) ?? new RunStatus
         {
             RunId = this.GetPrimaryKeyString(),
             State = state.State.State,
@@ -119,6 +120,10 @@ public sealed partial class RunGrain([PersistentState("run")] IPersistentState<R
             Message = IsWaiting ? Waiting : state.State.Message,
             CanResume = !state.State.IsRecipesFault,
         };
+        if (status.State == RunState.Running && options.WaitingForStore is { } store)
+            return status with { Message = store };
+        var stands = status.Waiting is not null || status.State == RunState.Cancelled || _execution is null;
+        return stands && status.Folder.Length > 0 ? _logged.Complete(status) : status;
     }
 
     public async Task<string?> GetResult()

@@ -22,6 +22,10 @@ public interface ITrainerGrain : IGrainWithStringKey
     [Alias("CheckJudge"), ResponseTimeout(LongCalls.Limit)]
     Task<string?> CheckJudge();
 
+    /// <summary>What the open stage is measuring; null where it measures nothing.</summary>
+    [Alias("GetPhase")]
+    Task<RunPhase?> GetPhase();
+
     /// <summary>Makes the next steps of a supervised or offline stage, for about half a second and at least one.</summary>
     /// <param name="epoch">Of the stage that the caller opened. One who was frozen, and whose place another has taken, is refused. Null is
     /// any. So with the methods below.</param>

@@ -25,7 +25,7 @@ namespace SelfJudge.Grains.Training;
 public sealed partial class TrainerGrain(
     [PersistentState("trainer")] IPersistentState<TrainerState> state, IModelHost host, ChatJudges chats, DataCatalog catalog,
         RunInstruments instruments, TrainerGrainOptions options, StateWriter writer, ILogger<TrainerGrain> logger)
-    : Grain, ITrainerGrain, IStreamSubscriptionObserver
+    : Grain, ITrainerGrain, ITripletReceiver, IStreamSubscriptionObserver
 {
     private LearnerState _at = LearnerState.Closed;
     private (StageTraining Stage, TripletInbox Inbox)? _open;
@@ -55,6 +55,8 @@ public sealed partial class TrainerGrain(
         MigrateOnIdle();
         return false;
     }
+
+    public Task<RunPhase?> GetPhase() => Task.FromResult(_open?.Stage.Phase.Current);
 
     public async Task<string?> CheckJudge()
     {
@@ -189,7 +191,7 @@ public sealed partial class TrainerGrain(
         }
     }
 
-    private async Task Receive(TripletBatch batch)
+    public async Task Receive(TripletBatch batch)
     {
         // Without an open stage nothing is kept and nothing acknowledged: the prompt sends it again.
         if (_open is not (var stage, var inbox))

@@ -16,7 +16,7 @@ internal sealed partial class CredentialsGate(ILogger<CredentialsGate> logger)
         silo.Services.AddSingleton<CredentialsGate>();
         silo.Services.AddOptions<SiloConnectionOptions>().Configure<CredentialsGate>((connections, gate) =>
         {
-            void Refused(EndPoint? caller) => gate.LogRefused(caller, credentials.Called);
+            void Refused(EndPoint? caller) => gate.LogRefused(caller, credentials.Called, SelfJudgeCluster.Version);
             void Demand(IConnectionBuilder builder, bool ofSilos) =>
                 PendingConnections.Bound(builder, () => credentials.Demand(builder, ofSilos, Refused));
             connections.ConfigureSiloOutboundConnection(credentials.Show);
@@ -38,6 +38,7 @@ internal sealed partial class CredentialsGate(ILogger<CredentialsGate> logger)
     [LoggerMessage(Level = LogLevel.Information, Message = "{Client} connects from {Address}")]
     private partial void LogAdmitted(string client, EndPoint? address);
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "refused {Caller}, who does not have {Credentials}")]
-    private partial void LogRefused(EndPoint? caller, string credentials);
+    [LoggerMessage(Level = LogLevel.Warning, Message = "refused {Caller}, who does not have {Credentials} (this silo has version "
+        + "{Version}; consoles of the first release of 0.1.0 are refused too)")]
+    private partial void LogRefused(EndPoint? caller, string credentials, string version);
 }

@@ -36,7 +36,7 @@ public abstract partial record ClusterStore(DnsEndPoint Server)
     public abstract string Product { get; }
 
     /// <summary>HOST:PORT.</summary>
-    public string Address => $"{Server.Host}:{Server.Port}";
+    public string Address => Server.Host.Contains(':') ? $"[{Server.Host}]:{Server.Port}" : $"{Server.Host}:{Server.Port}";
 
     /// <summary>Whether a cluster may be called so: letters, digits, and <c>. _ -</c>.</summary>
     public static bool IsClusterId(string text) => ClusterId().IsMatch(text);

@@ -39,6 +39,12 @@ internal static class PostgresSchema
             Activation text NOT NULL,
             PRIMARY KEY (Cluster, Grain)
         );
+        -- Version 0.1.0 made the table without this column. ALTER would lock it even where the column exists.
+        DO $$ BEGIN
+            IF NOT EXISTS (SELECT FROM pg_attribute WHERE attrelid = 'activations'::regclass AND attname = 'membership') THEN
+                ALTER TABLE Activations ADD Membership bigint NOT NULL DEFAULT 0;
+            END IF;
+        END $$;
         CREATE TABLE IF NOT EXISTS States
         (
             Cluster text,

@@ -13,18 +13,20 @@ internal sealed class PostgresTables(NpgsqlDataSource source, string cluster, IG
     public Task<GrainAddress?> Register(GrainAddress address) => Register(address, null);
 
     public Task<GrainAddress?> Register(GrainAddress address, GrainAddress? previousAddress) => Ask("""
-        INSERT INTO Activations AS known VALUES ($1, $2, $3, $4) ON CONFLICT (Cluster, Grain) DO UPDATE SET
+        INSERT INTO Activations AS known VALUES ($1, $2, $3, $4, $6) ON CONFLICT (Cluster, Grain) DO UPDATE SET
             Silo = CASE known.Activation WHEN $5 THEN excluded.Silo ELSE known.Silo END,
+            Membership = CASE known.Activation WHEN $5 THEN excluded.Membership ELSE known.Membership END,
             Activation = CASE known.Activation WHEN $5 THEN excluded.Activation ELSE known.Activation END
-        RETURNING Silo, Activation
+        RETURNING Silo, Activation, Membership
         """, row => Address(address.GrainId, row), $"{address.GrainId}", address.SiloAddress!.ToParsableString(),
-        address.ActivationId.ToParsableString(), previousAddress?.ActivationId.ToParsableString() ?? "");
+        address.ActivationId.ToParsableString(), previousAddress?.ActivationId.ToParsableString() ?? "", address.MembershipVersion.Value);
 
     public Task Unregister(GrainAddress address) => Ask("DELETE FROM Activations WHERE (Cluster, Grain, Activation) = ($1, $2, $3)", None,
         $"{address.GrainId}", address.ActivationId.ToParsableString());
 
     public Task<GrainAddress?> Lookup(GrainId grainId) =>
-        Ask("SELECT Silo, Activation FROM Activations WHERE (Cluster, Grain) = ($1, $2)", row => Address(grainId, row), $"{grainId}");
+        Ask("SELECT Silo, Activation, Membership FROM Activations WHERE (Cluster, Grain) = ($1, $2)",
+            row => Address(grainId, row), $"{grainId}");
 
     public Task UnregisterSilos(List<SiloAddress> siloAddresses) =>
         Ask("DELETE FROM Activations WHERE Cluster = $1 AND Silo = ANY ($2)", None,
@@ -62,6 +64,8 @@ internal sealed class PostgresTables(NpgsqlDataSource source, string cluster, IG
         GrainId = grain,
         SiloAddress = SiloAddress.FromParsableString(row.GetString(0)),
         ActivationId = ActivationId.FromParsableString(row.GetString(1)),
+        // By this a silo tells a newcomer that it has not heard of from one that has died.
+        MembershipVersion = new MembershipVersion(row.GetInt64(2)),
     };
 
     private static string Version(NpgsqlDataReader row) => $"{row.GetGuid(0)}";

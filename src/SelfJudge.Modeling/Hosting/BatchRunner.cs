@@ -13,6 +13,11 @@ namespace SelfJudge.Modeling.Hosting;
 internal sealed class BatchRunner(ModelHostOptions options, HostDevice device, ModelStore store, HostMeter meter, TimeProvider time)
     : IDisposable
 {
+    // A caller is small beside one who has so many times as many samples under way.
+    private const int SmallShare = 8;
+
+    private TimeSpan _owed; // to small callers
+
     // What the model that was read last has read, until weights may change or another model is read.
     private (HostedModel Model, PrefixCache Cache)? _prefixes;
 
@@ -41,7 +46,7 @@ internal sealed class BatchRunner(ModelHostOptions options, HostDevice device, M
                 hosted.Lanes[order[i]].Add(work[index].Job);
     }
 
-    /// <summary>Advances all that generates by a slice of tokens.</summary>
+    /// <summary>Advances what generates by a slice of tokens. After a slice of all, small callers get as much time alone.</summary>
     public void Generate()
     {
         store.PackGenerating(Workers, (hosted, failure) =>
@@ -49,18 +54,14 @@ internal sealed class BatchRunner(ModelHostOptions options, HostDevice device, M
             foreach (var lane in hosted.Lanes)
                 lane.Fail(Told(failure, WorkKind.Sampling, hosted.Id));
         });
-        var (started, sampled) = (time.GetTimestamp(), new long[Workers.Count]);
-        Workers.Run(worker =>
+        var (started, small) = (time.GetTimestamp(), SmallCallers());
+        if (small.Count > 0 && _owed > TimeSpan.Zero && Advance(small, options.MaxActiveSequences / SmallShare) > 0)
         {
-            foreach (var model in store.Models)
-            {
-                var maxActive = Math.Min(options.MaxActiveSequences, model.MaxActiveSequences);
-                sampled[worker] += model.Lanes[worker].Run(options.SliceTokens, maxActive, model.Version,
-                    e => Told(e, WorkKind.Sampling, model.Id));
-            }
-        });
-        Simulate(options.SimulatedSpeed, sampled.Sum(), started);
-        meter.AddSampled(sampled.Sum());
+            _owed -= time.GetElapsedTime(started);
+            return;
+        }
+        Advance(null, 0);
+        _owed = time.GetElapsedTime(started);
     }
 
     /// <summary>Trains, in the time that a simulated device would take.</summary>
@@ -142,6 +143,32 @@ internal sealed class BatchRunner(ModelHostOptions options, HostDevice device, M
 
     /// <summary>Ends the workers.</summary>
     public void Dispose() => Workers.Dispose();
+
+    private HashSet<string> SmallCallers()
+    {
+        var loads = store.Models.SelectMany(m => m.Lanes).SelectMany(lane => lane.Requests)
+            .AggregateBy(request => request.Caller, 0L, (samples, request) => samples + request.Seeds.Count).ToList();
+        var largest = loads.Max(load => (long?)load.Value);
+        return [.. loads.Where(load => load.Value * SmallShare <= largest).Select(load => load.Key)];
+    }
+
+    // Spare places let callers in where a batch has taken all others. Returns the number of tokens sampled.
+    private long Advance(IReadOnlySet<string>? callers, int spare)
+    {
+        var (started, sampled) = (time.GetTimestamp(), new long[Workers.Count]);
+        Workers.Run(worker =>
+        {
+            foreach (var model in store.Models)
+            {
+                var maxActive = (int)Math.Min((long)options.MaxActiveSequences + spare, model.MaxActiveSequences);
+                sampled[worker] += model.Lanes[worker].Run(options.SliceTokens, maxActive, model.Version,
+                    e => Told(e, WorkKind.Sampling, model.Id), callers);
+            }
+        });
+        Simulate(options.SimulatedSpeed, sampled.Sum(), started);
+        meter.AddSampled(sampled.Sum());
+        return sampled.Sum();
+    }
 
     private void Read<TItem, TResult>(List<ReadWork<TItem, TResult>> work, Func<TItem, int[]> ids,
         Func<DecoderModel, IReadOnlyList<TItem>, CachedPrefixes?, TResult[]> read)

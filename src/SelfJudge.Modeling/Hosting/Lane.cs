@@ -11,8 +11,8 @@ namespace SelfJudge.Modeling.Hosting;
 internal sealed class Lane(DecoderModel model, int maxForwardTokens, CacheBudget budget) : IDisposable
 {
     private readonly long _blockBytes = KvCache.BytesOf(model.Config, 1, CachedLayer.BlockTokens);
-    private readonly Queue<GenerationJob> _waiting = new();
     private readonly List<GenerationJob> _running = [];
+    private Queue<GenerationJob> _waiting = new();
     private GenerationEngine? _engine;
     private int _begun; // samples of the first waiting job
     private long _claimed; // bytes of the budget; the cache does not shrink while it is used
@@ -28,27 +28,33 @@ internal sealed class Lane(DecoderModel model, int maxForwardTokens, CacheBudget
     /// <summary>Bytes of its key-value cache.</summary>
     public long CacheBytes => (_engine?.Cache.Blocks ?? 0) * _blockBytes;
 
+    /// <summary>What is in generation and in waiting.</summary>
+    public IEnumerable<SamplePrompt> Requests => _running.Union(_waiting).Select(job => job.Request);
+
     public void Add(GenerationJob job) => _waiting.Enqueue(job);
 
     /// <summary>
     /// Takes in what there is room for, then extends everything by up to <paramref name="tokens"/> tokens. A failure fails the
     /// lane's jobs, as it is <paramref name="told"/>, not the host. Returns the number of tokens sampled.
     /// </summary>
-    public long Run(int tokens, int maxActive, long policyVersion, Func<Exception, Exception> told)
+    /// <param name="callers">Whose jobs alone advance, ahead of those that wait; null is everybody's.</param>
+    public long Run(int tokens, int maxActive, long policyVersion, Func<Exception, Exception> told, IReadOnlySet<string>? callers = null)
     {
         if (IsEmpty)
             return 0;
+        if (callers is not null && _begun == 0)
+            _waiting = new(_waiting.OrderBy(job => !callers.Contains(job.Request.Caller)));
         try
         {
             _engine ??= new GenerationEngine(model, maxForwardTokens);
             var before = _engine.SampledTokens;
             for (var i = 0; i < tokens && !IsEmpty; i++)
             {
-                Admit(maxActive, policyVersion);
+                Admit(maxActive, policyVersion, callers);
                 // Only a sequence whose limit is beyond all memory gets there, and it runs alone.
                 if (_engine.Active == 1 && _engine.Longest > TokensIn(_claimed))
                     _running.Last(j => !j.Result.IsCompleted).Fail(TooLong("a prompt and its unfinished answer", _engine.Longest));
-                _engine.Step();
+                _engine.Step(callers);
             }
             _running.RemoveAll(j => j.Result.IsCompleted);
             var sampled = _engine.SampledTokens - before;
@@ -78,11 +84,11 @@ internal sealed class Lane(DecoderModel model, int maxForwardTokens, CacheBudget
 
     public void Dispose() => Fail(new ObjectDisposedException(nameof(ModelHost), "the model host is stopping"));
 
-    private void Admit(int maxActive, long policyVersion)
+    private void Admit(int maxActive, long policyVersion, IReadOnlySet<string>? callers)
     {
         var admitted = new List<(GenerationJob Job, Range Samples)>();
         var (active, reserved) = (_engine!.Active, _engine.ReservedBlocks);
-        for (; _waiting.TryPeek(out var job); _waiting.Dequeue(), _begun = 0)
+        for (; _waiting.TryPeek(out var job) && callers?.Contains(job.Request.Caller) != false; _waiting.Dequeue(), _begun = 0)
         {
             var (prompt, left) = (job.Request.Prompt.Length, job.Request.Seeds.Count - _begun);
             if (prompt > TokensIn(budget.Total))

@@ -1,7 +1,7 @@
 namespace SelfJudge.Modeling.Native;
 
 /// <summary>Memory as Linux counts it. Every figure is null where the system does not say.</summary>
-internal static class SystemMemory
+public static class SystemMemory
 {
     private static readonly string[] ContainerLimits = ["/sys/fs/cgroup/memory.max", "/sys/fs/cgroup/memory/memory.limit_in_bytes"];
 
@@ -9,6 +9,11 @@ internal static class SystemMemory
     public static long? Available => ContainerLimits.Where(File.Exists)
         .Select(file => long.TryParse(File.ReadAllText(file), out var limit) ? limit - OfProcess("RssAnon:") : null)
         .Append(Read("/proc/meminfo", "MemAvailable:")).Min();
+
+    /// <summary>Bytes of the machine, or of its container's limit where that is less.</summary>
+    public static long? Total => ContainerLimits.Where(File.Exists)
+        .Select(file => long.TryParse(File.ReadAllText(file), out var limit) ? limit : (long?)null)
+        .Append(Read("/proc/meminfo", "MemTotal:")).Min();
 
     /// <summary>The bytes of a line of this process's status.</summary>
     public static long? OfProcess(string key) => Read("/proc/self/status", key);

@@ -67,18 +67,22 @@ public sealed class GenerationEngine(DecoderModel model, int maxPrefillTokens) :
     }
 
     /// <summary>Extends every sequence by one token; drops those that nobody waits for.</summary>
-    public void Step()
+    public void Step() => Step(null);
+
+    /// <summary>The same for the sequences of some callers; null is all.</summary>
+    internal void Step(IReadOnlySet<string>? callers)
     {
         RemoveAbandoned();
-        if (_rows.Count == 0)
+        var rows = callers is null ? _rows : _rows.FindAll(r => callers.Contains(r.Job.Request.Caller));
+        if (rows.Count == 0)
             return;
-        int[] tokens = new int[_rows.Count], slots = new int[_rows.Count], held = new int[_rows.Count];
-        for (var i = 0; i < _rows.Count; i++)
-            (tokens[i], slots[i], held[i]) = (_rows[i].Ids[^1], _rows[i].Slot, Cache.Length(_rows[i].Slot));
+        int[] tokens = new int[rows.Count], slots = new int[rows.Count], held = new int[rows.Count];
+        for (var i = 0; i < rows.Count; i++)
+            (tokens[i], slots[i], held[i]) = (rows[i].Ids[^1], rows[i].Slot, Cache.Length(rows[i].Slot));
         using var scope = Ops.Scope();
         var logits = Ops.Floats(Logits(PackedBatch.Next(tokens, held), slots));
-        for (var i = 0; i < _rows.Count; i++)
-            Draw(_rows[i], RowOf(logits, i));
+        for (var i = 0; i < rows.Count; i++)
+            Draw(rows[i], RowOf(logits, i));
         RemoveFinished();
     }
 

@@ -9,7 +9,11 @@ namespace SelfJudge.Modeling.Sampling;
 public sealed record SampledSequence(int[] Ids, float[] LogProbs, FinishReason Finish, ulong Seed, long PolicyVersion);
 
 /// <summary>A prompt to be sampled, once for each seed.</summary>
-public sealed record SamplePrompt(int[] Prompt, IReadOnlyList<ulong> Seeds, SamplingOptions Options);
+public sealed record SamplePrompt(int[] Prompt, IReadOnlyList<ulong> Seeds, SamplingOptions Options)
+{
+    /// <summary>Who asks. A host shares its time between callers, so that a small question does not wait behind a large batch.</summary>
+    public string Caller { get; init; } = "";
+}
 
 /// <summary>The sampling of one prompt: what is asked, and what has come of it.</summary>
 /// <param name="request">What is asked.</param>

@@ -50,7 +50,7 @@ public static class PreferenceFiles
 
     /// <summary>The turns of a dialogue as rows have them: a list of <c>{role, content}</c>.</summary>
     /// <exception cref="KeyNotFoundException">It is none, or is empty; the message says why.</exception>
-    public static IReadOnlyList<Turn> ReadDialogue(JsonElement turns) => RowTurns.Dialogue(turns, "messages") is { Count: > 0 } read ? read
+    public static IReadOnlyList<Turn> ReadDialogue(JsonElement turns) => RowTurns.WithTools(turns) is { Count: > 0 } read ? read
         : throw new KeyNotFoundException("a dialogue has at least one turn");
 
     /// <summary>Prompts with their answers: rows <c>{"prompt", "answer"}</c>, and what the console's <c>submit</c> writes. Every row must

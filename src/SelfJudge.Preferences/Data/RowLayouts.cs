@@ -7,6 +7,9 @@ namespace SelfJudge.Preferences.Data;
 /// <summary>The layouts that rows may be of, and which of them a row is.</summary>
 internal sealed class RowLayouts
 {
+    // Commands that read prompts alone do not have it.
+    private const string ColumnsOption = "--columns prompt=…,chosen=…,rejected=…, or data.columns in a recipe";
+
     // Read whatever the layout: turns, prompts and answers, and what rows to be scored bring.
     private static readonly string[] Common =
         [.. RowTurns.Keys, .. ScoredRows.Columns, "prompt", "chosen", "rejected", "instruction", "answer", "winner", "completions",
@@ -41,8 +44,8 @@ internal sealed class RowLayouts
 
     /// <summary>What rows are to have, for messages.</summary>
     public string Expected => _given is not null ? $"Rows are to have {string.Join(", ", _given.Columns.Select(c => $"\"{c}\""))}"
-        : $"Known are the layouts of {string.Join("; ", _pairs.Concat(_answers).Select(l => l.Name))}. Name the columns of any other: "
-            + "--columns prompt=…,chosen=…,rejected=…, or data.columns in a recipe";
+        : $"Known are the layouts of {string.Join("; ", _pairs.Concat(_answers).Select(l => l.Name))}. "
+            + (_otherwise is null ? $"Name the columns of any other: {ColumnsOption}" : "Or give each row a \"prompt\"");
 
     /// <summary>The layout of a row.</summary>
     /// <exception cref="KeyNotFoundException">It is of none, or could be of two; the message says what is known.</exception>
@@ -72,13 +75,13 @@ internal sealed class RowLayouts
         answers is null || _otherwise is not null || Revision == Revisions.First ? answers : JudgedAnswers.Of(answers, row);
 
     // Of two whose columns a row has, the one with more: it asks for all that the other does.
-    private static RowLayout? Find(IReadOnlyList<RowLayout> layouts, HashSet<string> columns)
+    private RowLayout? Find(IReadOnlyList<RowLayout> layouts, HashSet<string> columns)
     {
         var fitting = layouts.Where(l => l.Columns.All(columns.Contains)).ToList();
         fitting = [.. fitting.Where(l => !fitting.Any(o => o.Columns.Count > l.Columns.Count && l.Columns.All(o.Columns.Contains)))];
         return fitting.Count < 2 ? fitting.FirstOrDefault()
             : throw new KeyNotFoundException(
-                $"the row could be of {string.Join(" or of ", fitting.Select(l => $"{l.Name} ({string.Join(", ", l.Columns)})"))}: name "
-                + "the columns to read, --columns prompt=…,chosen=…,rejected=…, or data.columns in a recipe");
+                $"the row could be of {string.Join(" or of ", fitting.Select(l => $"{l.Name} ({string.Join(", ", l.Columns)})"))}: "
+                + (_otherwise is null ? $"name the columns to read, {ColumnsOption}" : "remove the columns of one of them"));
     }
 }

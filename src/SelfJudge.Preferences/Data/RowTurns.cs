@@ -40,6 +40,16 @@ internal static class RowTurns
         turns.ValueKind == JsonValueKind.Array ? [.. turns.EnumerateArray().Select(t => Turn(t, key))]
         : throw new KeyNotFoundException($"\"{key}\" is not a text, nor a list of turns");
 
+    /// <summary>A dialogue that may have a tool's turns and calls of tools, which training data may not.</summary>
+    public static List<Turn> WithTools(JsonElement turns) => [.. turns.EnumerateArray().Select(turn =>
+        (turn.ValueKind == JsonValueKind.Object ? $"{turn.Value("role")}" : "") switch
+        {
+            "tool" => new Turn(Role.User, "") { ToolJson = turn.GetRawText() },
+            "assistant" when turn.Value("tool_calls") is { ValueKind: JsonValueKind.Array } calls && calls.GetArrayLength() > 0 =>
+                new Turn(Role.Assistant, "") { ToolJson = turn.GetRawText() },
+            _ => Turn(turn, "messages"),
+        })];
+
     private static Turn Turn(JsonElement turn, string key)
     {
         if (turn.ValueKind != JsonValueKind.Object)

@@ -45,6 +45,9 @@ public abstract class TrainingData
                 throw new DataException($"stage '{stage.Name}' learns from pairs, and the data has "
                     + (Answers.Count > 0 ? "answers alone, which are compared with none"
                         : "none but those held out: a tenth of the prompts is, and one at least, so give it more prompts"));
+            if (stage.Select == ModelSelection.HeldOut && HeldOutPairs.Count == 0)
+                throw new DataException($"stage '{stage.Name}' has select: held-out, and the data has no preference pairs to hold out: "
+                    + "give it some, or leave select out");
             // A template of a principle learns that principle's own labels: the overall ones would teach it something else under its name.
             if (stage.JudgePairs > 0)
                 foreach (var template in recipe.TemplatesOf(stage).Select(JudgeTemplate.ByName))

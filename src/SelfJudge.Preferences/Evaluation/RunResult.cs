@@ -179,7 +179,11 @@ public sealed record EvaluationJudgeResult
 /// <param name="MeanLength">Words of an answer.</param>
 /// <param name="Repetition">Mean share of three-word sequences that occurred earlier in the same answer.</param>
 public sealed record PolicyResult(string Name, double? GoldMean, IReadOnlyDictionary<string, double> GoldByPrinciple, double WinRate,
-    IReadOnlyList<double> WinRateCi95, double MeanLength, double Repetition, int NPrompts);
+    IReadOnlyList<double> WinRateCi95, double MeanLength, double Repetition, int NPrompts)
+{
+    /// <summary>Its name in results of the first release.</summary>
+    public string FormerName => Name.Replace(" + self-rejection N=", " + rejection N=", StringComparison.Ordinal);
+}
 
 /// <summary>Self-rejection: the winners of tournaments among N samples.</summary>
 /// <param name="GoldMean">Null without an oracle.</param>

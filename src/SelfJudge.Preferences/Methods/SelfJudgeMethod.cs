@@ -15,7 +15,7 @@ internal static class SelfJudgeMethod
         Loss = MethodLoss.Preference,
         Keys =
         [
-            "prompts", "samples", "triplets", "prior", "labels", "loss", "judge", "max_staleness", "stop_on_alarm", "select",
+            "prompts", "samples", "triplets", "prior", "labels", "loss", "judge", "max_staleness", "stop_on_alarm",
             "optimizer.shards",
         ],
         PairsOfPrompt = stage => TripletSelection.MostOf(stage.Triplets, stage.Samples),

@@ -114,13 +114,16 @@ public sealed record StageRecipe
     public bool StopOnAlarm { get; init; }
 
     [Setting("Which step's model the stage leaves. last: that of its last step. health: that of the step at which its own figures say that "
-        + "its judge begins to mislead it (see stop_on_alarm), or of the last where they never do.")]
+        + "its judge begins to mislead it (see stop_on_alarm), or of the last where they never do; for self-judge only. held-out: that "
+        + "of the step with the best held_out/score (see measure_every), the last step included.")]
     public ModelSelection Select { get; init; }
 
     [Setting("Steps from one checkpoint to the next.", AtLeast = 1)]
     public int CheckpointEvery { get; init; } = 1;
 
-    [Setting("Steps between measurements of judge accuracy on held-out pairs; 0 measures at the end only.", AtLeast = 0)]
+    [Setting("Steps between measurements of held_out/score on held-out pairs; 0 makes none. For jsft and rm it is the judge's accuracy, "
+        + "for sft the log-probability per token of the chosen answers, and for other methods the share of pairs whose chosen answer has "
+        + "gained more log-probability than the rejected one.", AtLeast = 0)]
     public int MeasureEvery { get; init; }
 
     /// <summary>Whether its loss compares with the model that it started from.</summary>
@@ -147,6 +150,9 @@ public enum ModelSelection
 
     /// <summary>The one at which an alarm was raised; the last where none was.</summary>
     Health,
+
+    /// <summary>The one with the best score on held-out pairs.</summary>
+    HeldOut,
 }
 
 /// <summary>AdamW.</summary>

@@ -150,6 +150,10 @@ internal static class RecipeChecks
             + $"blank response");
         yield return (!isSupervised || Learns(stage), "loss_weights",
             "give a weight of more than 0 to what the stage learns, or it learns nothing");
+        yield return (stage.Select != ModelSelection.Health || spec.Keys.Contains("stop_on_alarm"), "select",
+            $"health goes by an alarm, which {method} does not have: write last or held-out");
+        yield return (stage.Select != ModelSelection.HeldOut || stage.MeasureEvery > 0, "select",
+            "held-out chooses among measured steps: give measure_every");
         yield return (stage.JudgeTemplates is not { Count: 0 }, "judge_templates", "name at least one template");
         foreach (var check in stage.Loss.Checks())
             yield return check with { Key = $"loss.{check.Key}" };

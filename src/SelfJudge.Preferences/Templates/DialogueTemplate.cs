@@ -11,6 +11,9 @@ public sealed record Turn(Role Role, string Content)
     /// <summary>False for an answer of the assistant that is only context in a training example.</summary>
     [JsonIgnore]
     public bool IsLearned { get; init; } = true;
+
+    /// <summary>The turn as JSON, where it is a tool's or calls one. Only a chat template can write such a turn.</summary>
+    internal string? ToolJson { get; init; }
 }
 
 /// <summary>A dialogue template that has a text for each kind of turn.</summary>
@@ -107,6 +110,8 @@ public sealed record DialogueTemplate(string Name, string SystemFormat, string U
 
     public IReadOnlyList<TemplatePart> Render(IReadOnlyList<Turn> turns, TokenNames tokens)
     {
+        if (turns.Any(t => t.ToolJson is not null))
+            throw new InvalidDataException($"the dialogue template '{Name}' cannot write tools: use the model's own chat template");
         // The token that ends an answer stands behind blanks at most; else it is the tokenizer's, and all of the closing follows it.
         var blanks = AssistantClosing.Length - AssistantClosing.TrimStart().Length;
         var end = tokens.FindIn(AssistantClosing) is { } token && token.At == blanks ? AssistantClosing[..(blanks + token.Name.Length)]

@@ -1,4 +1,5 @@
 using System.Text;
+using System.Text.Json;
 using SelfJudge.ChatTemplates;
 
 namespace SelfJudge.Preferences.Templates;
@@ -129,7 +130,7 @@ public sealed class JinjaTemplate(string name, string source) : IDialogueTemplat
     private MarkedText Text(IReadOnlyList<Turn> turns)
     {
         var variables = Variables.ToDictionary(v => v.Key, v => (object?)v.Value);
-        variables["messages"] = turns.Select(t => new Dictionary<string, object?>
+        variables["messages"] = turns.Select(t => t.ToolJson is { } raw ? ValueOf(JsonElement.Parse(raw)) : new Dictionary<string, object?>
         {
             ["role"] = t.Role.ToString().ToLowerInvariant(),
             ["content"] = MarkedText.Content(t.Content),
@@ -138,6 +139,17 @@ public sealed class JinjaTemplate(string name, string source) : IDialogueTemplat
         variables["tools"] = variables["documents"] = null;
         return Named(name, () => _template.Render(variables, Now));
     }
+
+    private static object? ValueOf(JsonElement json) => json.ValueKind switch
+    {
+        JsonValueKind.Object => json.EnumerateObject().GroupBy(p => p.Name).ToDictionary(g => g.Key,
+            g => g.Key == "role" && $"{g.Last().Value}" is ("tool" or "assistant") and var role ? role : ValueOf(g.Last().Value)),
+        JsonValueKind.Array => json.EnumerateArray().Select(ValueOf).ToList(),
+        JsonValueKind.String => MarkedText.Content(json.GetString()!),
+        JsonValueKind.Number => json.TryGetInt64(out var whole) ? (object)whole : json.GetDouble(),
+        JsonValueKind.Null => null,
+        _ => json.GetBoolean(),
+    };
 
     private static T Named<T>(string name, Func<T> work)
     {

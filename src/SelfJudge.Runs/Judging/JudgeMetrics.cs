@@ -1,8 +1,10 @@
 using SelfJudge.Modeling.Hosting;
 using SelfJudge.Modeling.Learning;
+using SelfJudge.Modeling.Tokenizers;
 using SelfJudge.Preferences.Data;
 using SelfJudge.Preferences.Judging;
 using SelfJudge.Preferences.Templates;
+using SelfJudge.Runs.Logs;
 
 namespace SelfJudge.Runs.Judging;
 
@@ -17,13 +19,13 @@ internal static class JudgeMetrics
     /// <summary>What the figures of single principles are called, before the principle's name.</summary>
     public const string AccuracyOf = "judge/accuracy/";
 
+    private const string Judging = "judging held-out pairs";
+
     /// <summary>Accuracy on pairs whose better response is known (an exact tie counts one half), and the judge's health.</summary>
     public static async Task<MeasuredJudge> Measure(IModelHost host, string model, IReadOnlyList<PreferenceExample> pairs,
-        IReadOnlyList<JudgeTemplate> templates)
-    {
-        return Of(await HostJudge.Verdicts(host, model, [.. pairs.Select(p => new Comparison(p.Prompt, p.Chosen, p.Rejected))], templates,
-            null, CancellationToken.None));
-    }
+        IReadOnlyList<JudgeTemplate> templates, PhaseMeter phase) =>
+        Of(await phase.InBatches(Judging, pairs, batch => HostJudge.Verdicts(host, model,
+            [.. batch.Select(p => new Comparison(p.Prompt, p.Chosen, p.Rejected))], templates, null, CancellationToken.None)));
 
     /// <summary>The same of a judge that is no model of ours; where it names neither response, that counts one half too.</summary>
     public static async Task<MeasuredJudge> Measure(IPairJudge judge, IReadOnlyList<PreferenceExample> pairs) =>
@@ -38,13 +40,12 @@ internal static class JudgeMetrics
 
     /// <summary>Accuracy of a reward model on pairs whose better response is known (an exact tie counts one half). It sees one response at
     /// a time and has no order to be biased by.</summary>
-    public static async Task<MeasuredJudge> MeasureRewards(IModelHost host, string model, IReadOnlyList<PreferenceExample> pairs)
+    public static async Task<MeasuredJudge> MeasureRewards(IModelHost host, string model, IReadOnlyList<PreferenceExample> pairs,
+        PhaseMeter phase)
     {
         var encoder = host.EncoderOf(model);
-        var sequences = pairs.Select(p => ExampleBuilder.Pair(encoder, p))
-            .SelectMany(p => new[] { new ResponseSequence(p.Prompt, p.Chosen), new ResponseSequence(p.Prompt, p.Rejected) }).ToList();
-        var rewards = await HostCalls.WithBackOff(host.Time, () =>
-            host.RewardsAsync(model, sequences, null, CancellationToken.None), CancellationToken.None);
+        var rewards = await phase.InBatches<PreferenceExample, double>(Judging, pairs, async batch =>
+            await HostCalls.WithBackOff(host.Time, () => host.RewardsAsync(model, Responses(encoder, batch), null, default), default));
         var margins = rewards.Chunk(2).Select(r => r[0] - r[1]).ToList();
         var correct = margins.Select(m => m > 0 ? 1.0 : m < 0 ? 0.0 : 0.5).ToList();
         return new MeasuredJudge(new Dictionary<string, double>
@@ -61,12 +62,12 @@ internal static class JudgeMetrics
     /// nothing is said.</summary>
     /// <param name="pairsFor">The pairs of a principle.</param>
     public static async Task<IReadOnlyDictionary<string, double>> MeasureByPrinciple(IModelHost host, string model,
-        Func<string, IReadOnlyList<PreferenceExample>> pairsFor, IReadOnlyList<JudgeTemplate> templates)
+        Func<string, IReadOnlyList<PreferenceExample>> pairsFor, IReadOnlyList<JudgeTemplate> templates, PhaseMeter phase)
     {
         var figures = new Dictionary<string, double>();
         foreach (var principle in templates.Where(t => t.Principle is not null).GroupBy(t => t.Principle!))
             if (pairsFor(principle.Key) is { Count: > 0 } pairs)
-                figures[AccuracyOf + principle.Key] = (await Measure(host, model, pairs, [.. principle])).Figures["judge/accuracy"];
+                figures[AccuracyOf + principle.Key] = (await Measure(host, model, pairs, [.. principle], phase)).Figures["judge/accuracy"];
         return figures;
     }
 
@@ -81,4 +82,9 @@ internal static class JudgeMetrics
             ["judge/ab_mass"] = health.JudgeMass,
         };
     }
+
+    /// <summary>The chosen and then the rejected response of each pair.</summary>
+    public static List<ResponseSequence> Responses(PromptEncoder encoder, IEnumerable<PreferenceExample> pairs) =>
+        [.. pairs.Select(p => ExampleBuilder.Pair(encoder, p))
+            .SelectMany(p => new[] { new ResponseSequence(p.Prompt, p.Chosen), new ResponseSequence(p.Prompt, p.Rejected) })];
 }

@@ -72,7 +72,9 @@ public sealed class TripletLog : IDisposable
         var temporary = folder.Triplets + ".writing";
         await using (var file = File.Create(temporary))
         {
-            await ParquetSerializer.SerializeAsync(Read(folder.TripletJournal).ToList(), file);
+            var rows = Read(folder.TripletJournal)
+                .Select(row => JsonSerializer.Deserialize<TripletFileRow>(JsonSerializer.SerializeToUtf8Bytes(row))!);
+            await ParquetSerializer.SerializeAsync(rows.ToList(), file);
             file.Flush(flushToDisk: true);
         }
         File.Move(temporary, folder.Triplets, overwrite: true);

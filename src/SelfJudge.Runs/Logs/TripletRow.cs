@@ -7,7 +7,7 @@ namespace SelfJudge.Runs.Logs;
 
 /// <summary>A triplet that was trained on, and where it came from: one row of <c>triplets.parquet</c>. Prompt and responses stand in TRL's
 /// columns, as turns.</summary>
-public sealed class TripletRow
+public class TripletRow
 {
     [JsonPropertyName("run_step")]
     public long RunStep { get; set; }

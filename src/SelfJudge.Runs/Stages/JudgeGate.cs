@@ -7,6 +7,7 @@ using SelfJudge.Preferences.Randomness;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Preferences.Templates;
 using SelfJudge.Runs.Judging;
+using SelfJudge.Runs.Logs;
 
 namespace SelfJudge.Runs.Stages;
 
@@ -16,15 +17,15 @@ internal static class JudgeGate
     /// <summary>Measures what compares or rewards a stage's samples on held-out pairs; null where there are none, or where it is the
     /// oracle.</summary>
     public static async Task<JudgeCheck?> Measure(IModelHost host, ChatJudges chats, StageFeedback feedback, Recipe recipe,
-        StageRecipe stage, TrainingData data)
+        StageRecipe stage, TrainingData data, PhaseMeter phase)
     {
         var pairs = HeldOutSample.Of(data.HeldOutPairs, recipe.Judge.GatePairs, Seeds.Derive(recipe.Seed, "judge gate"));
         if (pairs.Count == 0 || feedback.Model == JudgeSource.Oracle.Id)
             return null;
         var started = host.Time.GetTimestamp();
-        var measured = feedback.Kind == FeedbackKind.RewardModel ? await JudgeMetrics.MeasureRewards(host, feedback.Model, pairs)
+        var measured = feedback.Kind == FeedbackKind.RewardModel ? await JudgeMetrics.MeasureRewards(host, feedback.Model, pairs, phase)
             : chats.Find(feedback.Model) is { } endpoint ? await JudgeMetrics.Measure(endpoint, pairs)
-            : await JudgeMetrics.Measure(host, feedback.Model, pairs, [.. recipe.TemplatesOf(stage).Select(JudgeTemplate.ByName)]);
+            : await JudgeMetrics.Measure(host, feedback.Model, pairs, [.. recipe.TemplatesOf(stage).Select(JudgeTemplate.ByName)], phase);
         // Where it judged none of them, there is no consistency to speak of.
         double Figure(string name) => double.IsNaN(measured.Figures[name]) ? 0 : measured.Figures[name];
         return new JudgeCheck(pairs.Count, Figure("judge/accuracy"), Figure("judge/swap_consistency"), Figure("judge/position_bias"),

@@ -16,7 +16,7 @@ internal sealed partial class StageTraining
             await _training.RestoreAsync(_checkpoints.Read(_stepsBefore + selected));
         var pairs = HeldOut(_data.HeldOutPairs);
         var judge = !Stage.Spec.IsMeasured || pairs.Count == 0 ? null : !Stage.Spec.IsPolicy
-            ? await JudgeMetrics.MeasureRewards(_host, Policy, pairs) : await MeasureJudge();
+            ? await JudgeMetrics.MeasureRewards(_host, Policy, pairs, Phase) : await MeasureJudge();
         var output = _folder.OutputOf(Recipe, Stage);
         await WriteLastStep();
         if (judge is not null)

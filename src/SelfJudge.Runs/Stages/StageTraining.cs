@@ -7,9 +7,7 @@ using SelfJudge.Preferences.Data;
 using SelfJudge.Preferences.Evaluation;
 using SelfJudge.Preferences.Learning;
 using SelfJudge.Preferences.Methods;
-using SelfJudge.Preferences.Randomness;
 using SelfJudge.Preferences.Recipes;
-using SelfJudge.Preferences.Templates;
 using SelfJudge.Runs.Folders;
 using SelfJudge.Runs.Judging;
 using SelfJudge.Runs.Logs;
@@ -52,16 +50,18 @@ internal sealed partial class StageTraining : IAsyncDisposable
         (_host, _chats, _training, _data, _folder, _checkpoints, Epoch, _startedFrom, _totals, _stepEnded) =
             (host, chats, training, data, folder, checkpoints, epoch, startedFrom, host.Status.Totals, host.Time.GetTimestamp());
         _batches = new StageBatches(recipe, stage, data, host.EncoderOf(training.Policy));
-        _checkpointed = _stepEnded;
+        (_checkpointed, Phase) = (_stepEnded, new PhaseMeter(host.Time));
         _stepsBefore = recipe.Stages.TakeWhile(s => s.Name != stage.Name).Sum(s => (long)s.Steps);
         _metrics = new MetricsLog(folder, stage.Name, RunStep);
         (_recent, Alarm) = (_metrics.Earlier, JudgeAlarm.First(stage, _metrics.Earlier));
+        _best = _metrics.Earlier.Aggregate((MetricsRow?)null, Better);
         _triplets = new TripletLog(folder, RunStep);
         _samples = new SampleLog(folder, RunStep, stage.Spec.LeavesRewards);
     }
 
     public Recipe Recipe { get; }
     public StageRecipe Stage { get; }
+    public PhaseMeter Phase { get; }
     public StageProgress Progress { get; private set; }
 
     /// <summary>The model that the stage started from: the reference, and the judge where no other is named.</summary>
@@ -88,7 +88,8 @@ internal sealed partial class StageTraining : IAsyncDisposable
     private long RunStep => _stepsBefore + Progress.Step;
 
     // Of whose model the stage leaves, where that may not be the last.
-    private int? SelectedStep => Stage.Select == ModelSelection.Health ? Alarm?.Step : null;
+    private int? SelectedStep => Stage.Select == ModelSelection.Health ? Alarm?.Step
+        : Stage.Select == ModelSelection.HeldOut ? _best?.StageStep : null;
 
     /// <summary>Opens a stage from its newest checkpoint, or anew. <paramref name="warn"/> hears what is amiss and was got over.</summary>
     public static async Task<StageTraining> Open(string runId, RunRequest run, string stageName, IModelHost host, ChatJudges chats,
@@ -137,7 +138,7 @@ internal sealed partial class StageTraining : IAsyncDisposable
     {
         if (Progress is { Step: 0, JudgeCheck: null } && Stage.Spec.IsRollout)
         {
-            Progress = Progress with { JudgeCheck = await JudgeGate.Measure(_host, _chats, Feedback, Recipe, Stage, _data) };
+            Progress = Progress with { JudgeCheck = await JudgeGate.Measure(_host, _chats, Feedback, Recipe, Stage, _data, Phase) };
             (_totals, _stepEnded) = (_host.Status.Totals, _host.Time.GetTimestamp()); // of no step's doing
         }
         return JudgeGate.Verdict(Progress.JudgeCheck, Recipe, Stage);
@@ -152,8 +153,6 @@ internal sealed partial class StageTraining : IAsyncDisposable
             ?? throw new InvalidOperationException($"stage {Stage.Name}, step {step + 1} has nothing to learn from");
         var report = await Named(_training.StepAsync(objective, rate));
         var figures = StepFigures.Of(report, rate);
-        if (Stage.MeasureEvery > 0 && (step + 1) % Stage.MeasureEvery == 0 && step + 1 < Stage.Steps)
-            Add(figures, (await MeasureJudge()).Figures);
         return await Commit(figures, TripletCounts.None, [], []);
     }
 
@@ -248,6 +247,7 @@ internal sealed partial class StageTraining : IAsyncDisposable
     private async Task<IReadOnlyDictionary<string, double>> Commit(Dictionary<string, double> figures, TripletCounts triplets,
         IReadOnlyList<TripletBatch> trained, IReadOnlyList<TripletBatch> sampled)
     {
+        await MeasureIfDue(figures);
         var totals = _host.Status.Totals;
         var seconds = _host.Time.GetElapsedTime(_stepEnded).TotalSeconds;
         _stepEnded = _host.Time.GetTimestamp();
@@ -263,6 +263,7 @@ internal sealed partial class StageTraining : IAsyncDisposable
         // Before the checkpoint: whatever kills the process, what a checkpoint holds is logged.
         var row = new MetricsRow(RunStep, Stage.Name, Progress.Step, figures);
         _metrics.Write(row);
+        _best = Better(_best, row);
         Alarm ??= JudgeAlarm.First(Stage, _recent = [.. _recent.TakeLast(JudgeAlarm.MostSteps - 1), row]);
         _played.AddRange(trained.SelectMany(b => TripletRow.Of(RunStep, b, _data.PromptOf(Stage, b.Step, b.PromptIndex))));
         _rewarded.AddRange(sampled.SelectMany(b => b.Rewarded.Select(r => SampleRow.Of(RunStep, b, r))));
@@ -286,18 +287,6 @@ internal sealed partial class StageTraining : IAsyncDisposable
         }
         return figures;
     }
-
-    private async Task<MeasuredJudge> MeasureJudge()
-    {
-        JudgeTemplate[] templates = [.. Recipe.TemplatesOf(Stage).Select(JudgeTemplate.ByName)];
-        var judge = await JudgeMetrics.Measure(_host, Policy, HeldOut(_data.HeldOutPairs), templates);
-        var figures = new Dictionary<string, double>(judge.Figures);
-        Add(figures, await JudgeMetrics.MeasureByPrinciple(_host, Policy, p => HeldOut(_data.HeldOutPairsFor(p)), templates));
-        return judge with { Figures = figures };
-    }
-
-    private IReadOnlyList<PreferenceExample> HeldOut(IReadOnlyList<PreferenceExample> pairs) =>
-        HeldOutSample.Of(pairs, Recipe.JudgedPairs ?? int.MaxValue, Seeds.Derive(Recipe.Seed, "held-out pairs"));
 
     private static void Add(Dictionary<string, double> figures, IEnumerable<KeyValuePair<string, double>> more)
     {

@@ -28,6 +28,28 @@ public sealed class ModelLoaderGrainTests : IDisposable
     }
 
     [Fact]
+    public async Task An_owner_who_is_still_hashing_holds_nobody_back_and_is_asked_again()
+    {
+        await using var cluster = await GrainCluster.Start();
+        var (gate, owner) = (new Gate(), new Owner(Model("theirs", "1")));
+        owner.Hashing = async () =>
+        {
+            await gate.Pass();
+            return null;
+        };
+        var reference = cluster.Grains.CreateObjectReference<IModelOwner>(owner);
+        Task<bool> Load(string name) => Loader(cluster).Load(new ModelReference(name, _folder.In(name), null, null, "world"), reference);
+        var slow = Load("elsewhere");
+        await gate.Reached;
+        Assert.True(await Load("theirs"));
+        gate.Open();
+        Assert.False(await slow);
+        owner.Hashing = null;
+        Assert.True(await Load("elsewhere"));
+        GC.KeepAlive(owner);
+    }
+
+    [Fact]
     public async Task A_template_that_is_another_file_or_is_not_there_is_found()
     {
         await using var cluster = await GrainCluster.Start();
@@ -51,14 +73,15 @@ public sealed class ModelLoaderGrainTests : IDisposable
     /// <summary>Has a model where it is named, which is another file system than the host's.</summary>
     private sealed class Owner(string has) : IModelOwner
     {
+        public Func<Task<ModelFiles?>>? Hashing { get; set; }
         public bool IsAskedForFiles { get; private set; }
 
         public Task<string> FingerprintOf(string folder) => Task.FromResult(ModelFingerprint.Of(has));
 
-        public Task<ModelFiles> FilesOf(string folder)
+        public async Task<ModelFiles?> FilesOf(string folder)
         {
             IsAskedForFiles = true;
-            return Task.FromResult(ModelFiles.Of(has));
+            return Hashing is null ? ModelFiles.Of(has) : await Hashing();
         }
 
         public Task<byte[]> PartOf(string folder, string file, long from) => ModelFiles.Of(has).Part(has, file, from);

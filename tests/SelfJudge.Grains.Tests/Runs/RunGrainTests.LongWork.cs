@@ -1,6 +1,10 @@
 using Microsoft.Extensions.Time.Testing;
 using SelfJudge.Abstractions;
 using SelfJudge.Grains.Tests.Cluster;
+using SelfJudge.Grains.Training;
+using SelfJudge.Preferences.Methods;
+using SelfJudge.Preferences.Recipes;
+using SelfJudge.Preferences.Tournaments;
 using SelfJudge.Tests.Shared;
 
 namespace SelfJudge.Grains.Tests.Runs;
@@ -10,6 +14,36 @@ public sealed partial class RunGrainTests
     private const string Sign = nameof(ISignsOfLife.IsWorkingOn);
 
     private static readonly LongCallOptions Impatient = new() { Period = TimeSpan.FromMilliseconds(100), MissedSigns = 25 };
+
+    [Fact]
+    public async Task Triplets_of_more_than_a_mebibyte_reach_the_trainer()
+    {
+        await using var cluster = await GrainCluster.Start([new FakeModelHost { Length = _ => 768 }],
+            trainer: new TrainerGrainOptions { TripletTimeout = TimeSpan.FromSeconds(10) });
+        var stage = new StageRecipe { Name = "GRPO", Method = StageMethod.Grpo, Steps = 1, LearningRate = 1, Prompts = 1, Samples = 256 };
+        cluster.Host.Says = FakeModelHost.AlwaysA;
+        var ended = await Complete(cluster, "run", TestRuns.SelfJudge() with
+        {
+            Stages = [stage with { Grpo = stage.Grpo with { ComparisonStrategy = ComparisonStrategy.Bracket } }],
+        });
+        Assert.Equal((RunState.Completed, null), (ended.State, ended.Message));
+        Assert.Equal(256, File.ReadLines(_folder.In("run/samples.jsonl")).Count());
+    }
+
+    [Fact]
+    public async Task An_evaluation_says_how_many_answers_it_has()
+    {
+        var (gate, asked) = (new Gate(), 0);
+        await using var cluster = await GrainCluster.Start();
+        cluster.Host.OnSample = _ => Interlocked.Increment(ref asked) > 3 + 2 ? gate.Pass() : Task.CompletedTask;
+        var ending = Complete(cluster, "run",
+            TestRuns.SelfJudge(steps: 1) with { Evaluation = new EvaluationRecipe { Baseline = "start", Prompts = 5 } });
+        RunPhase? phase = null;
+        await cluster.Calls.Answered.Until(async _ => (phase = (await Ask(cluster, "run")).Phase) is { Done: 2 });
+        gate.Open();
+        Assert.Equal(("answers of start", 5, true), (phase!.Name, phase.Count, phase.SecondsLeft > 0));
+        Assert.Null((await ending).Phase);
+    }
 
     [Fact]
     public async Task Samples_may_take_longer_than_any_silence_and_than_the_trainer_waits()

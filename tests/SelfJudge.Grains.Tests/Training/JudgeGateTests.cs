@@ -127,7 +127,7 @@ public sealed class JudgeGateTests : IDisposable
         Assert.Equal(RunState.Cancelled, (await End(cluster, "run")).State);
         var status = await Complete(cluster, "run", Recipe());
         Assert.Equal((RunState.Completed, whole), (status.State, status.Message));
-        Assert.Equal(2, cluster.Host.Judged.Items.Count(j => j.Prompts == Measurement)); // one for each run
+        Assert.Equal(2 * Measurement, MeasuredPrompts(cluster)); // one for each run
         Assert.Equal(Result("whole").JudgeChecks[0] with { Seconds = 0, AccuracyCi95 = [] },
             Result("run").JudgeChecks[0] with { Seconds = 0, AccuracyCi95 = [] });
         Assert.Equal(cluster.Host.WeightsOf("whole/Self-Judge"), cluster.Host.WeightsOf("run/Self-Judge"));
@@ -139,7 +139,7 @@ public sealed class JudgeGateTests : IDisposable
         await using var cluster = await GrainCluster.Start();
         await Complete(cluster, "measured", Recipe());
         await Complete(cluster, "unmeasured", Recipe() with { Judge = new JudgeRecipe { GatePairs = 0 } });
-        Assert.Single(cluster.Host.Judged.Items, j => j.Prompts == Measurement);
+        Assert.Equal(Measurement, MeasuredPrompts(cluster));
         Assert.Empty(Result("unmeasured").JudgeChecks);
         Assert.Equal(cluster.Host.WeightsOf("measured/Self-Judge"), cluster.Host.WeightsOf("unmeasured/Self-Judge"));
     }
@@ -177,4 +177,8 @@ public sealed class JudgeGateTests : IDisposable
                 or RunState.Failed);
         return status!;
     }
+
+    // What the stage's judge read outside the cohorts of steps.
+    private static int MeasuredPrompts(GrainCluster cluster) => cluster.Host.Judged.Items
+        .Where(j => j.Cohort is null && j.Model.EndsWith("//start", StringComparison.Ordinal)).Sum(j => j.Prompts);
 }

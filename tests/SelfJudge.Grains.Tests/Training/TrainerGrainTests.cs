@@ -272,7 +272,7 @@ public sealed partial class TrainerGrainTests : IDisposable
         await Trainer(cluster).TrainOnTriplets(3, 1, default);
         await Trainer(cluster).FinishStage();
         string Line(int match) =>
-            $$"""{"run_step":2,"stage":"Self-Judge","step":2,"prompt":[{"role":"user","content":"what is the opposite of hot ?"}],"chosen":[{"role":"assistant","content":"answer 10{{match}}"}],"rejected":[{"role":"assistant","content":"answer 20{{match}}"}],"prompt_ids":[4,{{match}}],"chosen_ids":[10{{match}},0],"rejected_ids":[20{{match}},0],"policy_chosen_logp":-1,"policy_rejected_logp":-1,"ref_chosen_logp":-1,"ref_rejected_logp":-1}""";
+            $$"""{"run_step":2,"stage":"Self-Judge","step":2,"prompt":[{"role":"user","content":"what is the opposite of hot ?"}],"chosen":[{"role":"assistant","content":"answer 10{{match}}"}],"rejected":[{"role":"assistant","content":"answer 20{{match}}"}],"prompt_ids":[4,{{match}}],"chosen_ids":[10{{match}},0],"rejected_ids":[20{{match}},0],"policy_chosen_logp":-1,"policy_rejected_logp":-1,"ref_chosen_logp":-1,"ref_rejected_logp":-1,"prompt_text":"what is the opposite of hot ?","chosen_text":"answer 10{{match}}","rejected_text":"answer 20{{match}}"}""";
         Assert.Equal([Line(0), Line(1)], await File.ReadAllLinesAsync(Path.Combine(_folder.Path, "last-step.jsonl")));
     }
 

@@ -15,6 +15,32 @@ public sealed class SimulatedDeviceTests
     private const double Speed = 400;
 
     [Fact]
+    public async Task A_small_question_does_not_wait_for_another_callers_batch()
+    {
+        using var host = new ModelHost(new ModelHostOptions
+        {
+            Workers = 1,
+            MaxActiveSequences = 64,
+            SimulatedSpeed = Speed,
+            BatchWindow = TimeSpan.Zero,
+        }, new TimeOfWaits());
+        await host.LoadAsync("model", new ModelSource(null,
+            new InitialModel(WorldDecoder.Config() with { EosTokenIds = [] }, 3, WorldTokenizer.Create()), null, "world"), default);
+        var question = new SamplePrompt([5, 6, 7], [1], new SamplingOptions { MaxNewTokens = 40 }) { Caller = "small" };
+        var alone = (await host.SampleAsync("model", question, null, default))[0];
+        // Asked on the device's thread, which then makes one slice before each look.
+        List<Task<SampledSequence[]>> asked = [];
+        var looks = await host.RunExclusive("other", () =>
+        {
+            asked.AddRange(Enumerable.Repeat(question with { Caller = "batch" }, 128).Append(question)
+                .Select(prompt => host.SampleAsync("model", prompt, null, default)));
+            return Enumerable.Range(0, 30).Select(_ => host.Copy("other", () => asked.Count(a => a.IsCompleted))).ToList();
+        });
+        Assert.Equal(1, (await Task.WhenAll(looks)).First(done => done > 0));
+        Assert.All(await Task.WhenAll(asked), samples => Assert.Equal(alone.LogProbs, samples[0].LogProbs));
+    }
+
+    [Fact]
     public async Task It_samples_what_the_real_one_does_in_the_time_that_it_would_take()
     {
         using var real = new ModelHost(new ModelHostOptions());

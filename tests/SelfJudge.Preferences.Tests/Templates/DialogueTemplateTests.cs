@@ -1,3 +1,5 @@
+using System.Text.Json;
+using SelfJudge.Preferences.Data;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Preferences.Templates;
 
@@ -26,6 +28,18 @@ public sealed class DialogueTemplateTests : IDisposable
         var stretches = ((DialogueTemplate)DialogueTemplate.ByName(name)).Stretches(Dialogue);
         Assert.Equal([first, second], stretches.Select(Text));
         Assert.All(stretches.SelectMany(s => s).Where(p => p.Text is "be kind" or "hi" or "why?"), p => Assert.False(p.IsControl));
+    }
+
+    [Fact]
+    public void Tools_reach_a_chat_template_as_they_are_and_other_templates_refuse_them()
+    {
+        var turns = PreferenceFiles.ReadDialogue(JsonElement.Parse("""
+            [{"role": "assistant", "content": null, "tool_calls": [{"a": 1, "b": 2.0, "c": true}]}, {"role": "tool", "content": "3"}]
+            """));
+        var template = new JinjaTemplate("t", "{% for m in messages %}<{{ m.role }}>{{ m.content or m.tool_calls | tojson }}{% endfor %}");
+        Assert.Equal("""<assistant>[{"a": 1, "b": 2.0, "c": true}]<tool>3""",
+            string.Concat(template.Render(turns, null!).Select(part => part.Text)));
+        Assert.Throws<InvalidDataException>(() => DialogueTemplate.ChatMl.Render(turns, null!));
     }
 
     [Fact]

@@ -34,6 +34,11 @@ public sealed class TripletLogTests : IDisposable
         Assert.Equal([4, 1], row.PromptIds);
         Assert.Equal([101, 0], row.ChosenIds);
         Assert.Equal([201, 0], row.RejectedIds);
+        // What a program for the first release reads.
+        var first = (await ParquetSerializer.DeserializeAsync<EarlierRow>(Folder.Triplets)).Data[0];
+        Assert.Equal((1L, "what is the opposite of hot ?", "answer 101", 201), (first.RunStep, first.Prompt, first.Chosen,
+            first.RejectedIds[0]));
+        Assert.Equal("run_step", (await Parquet.ParquetReader.ReadSchemaAsync(Folder.Triplets)).Fields[0].Name);
     }
 
     [Fact]

@@ -4,6 +4,7 @@ using SelfJudge.Preferences.Data;
 using SelfJudge.Preferences.Judging;
 using SelfJudge.Preferences.Templates;
 using SelfJudge.Runs.Judging;
+using SelfJudge.Runs.Logs;
 using SelfJudge.Runs.Stages;
 using SelfJudge.Tests.Shared;
 
@@ -64,7 +65,8 @@ public sealed class FiguresTests
         // The longer wins: right, wrong, undecided, and two alike that are not judged.
         PreferenceExample[] pairs = [new(prompt, "cat cat", "cat"), new(prompt, "cat", "dog dog"), new(prompt, "cat", "dog"),
             new(prompt, "cat", "cat")];
-        var (figures, correct) = await JudgeMetrics.Measure(host, "judge", pairs, [JudgeTemplate.World]);
+        var (figures, correct) = await JudgeMetrics.Measure(host, "judge", pairs, [JudgeTemplate.World],
+            new PhaseMeter(TimeProvider.System));
         Assert.Equal([1, 0, 0.5, 0.5], correct);
         Assert.Equal((1 + 0 + 0.5 + 0.5) / 4, figures["judge/accuracy"]);
         Assert.Equal(1.0 / 3, figures["judge/tie_rate"], 12);
@@ -87,7 +89,8 @@ public sealed class FiguresTests
             _ => [],
         };
         var figures = await JudgeMetrics.MeasureByPrinciple(host, "judge", Pairs,
-            [JudgeTemplate.World, .. Enum.GetValues<Principle>().Select(JudgeTemplate.WorldFor)]);
+            [JudgeTemplate.World, .. Enum.GetValues<Principle>().Select(JudgeTemplate.WorldFor)],
+            new PhaseMeter(TimeProvider.System));
         Assert.Equal(new Dictionary<string, double> { ["judge/accuracy/honesty"] = 2.0 / 3, ["judge/accuracy/truthfulness"] = 0 }, figures);
     }
 

@@ -53,6 +53,8 @@ internal sealed partial class Silo : IAsyncDisposable
     public async Task<JsonNode> Health() =>
         JsonNode.Parse(await Http.GetStringAsync(new Uri(Pages + "/health")))!;
 
+    public Task<string> Metrics() => Http.GetStringAsync(new Uri(Pages + "/metrics"));
+
     /// <summary>Tokens that its model host has sampled.</summary>
     public async Task<long> SampledTokens() =>
         long.Parse(Sampled().Match(await Http.GetStringAsync(new Uri(_announced.Groups["http"].Value + "/metrics"))).Groups[1].Value,

@@ -1,0 +1,40 @@
+using SelfJudge.Abstractions;
+using SelfJudge.Preferences.Recipes;
+using SelfJudge.Runs.Folders;
+using SelfJudge.Runs.Logs;
+
+namespace SelfJudge.Grains.Runs;
+
+/// <summary>The last step in the log of a run that stands still. That is what 'show' reads, and it outlives the run's silo.</summary>
+internal sealed class LoggedStep
+{
+    private (long Length, Recipe? Recipe, MetricsRow? Row) _read;
+
+    /// <summary>The status with that step; unchanged where this silo cannot read one.</summary>
+    public RunStatus Complete(RunStatus status)
+    {
+        var folder = new RunFolder(status.Folder);
+        try
+        {
+            if (new FileInfo(folder.Metrics).Length is var length && length != _read.Length)
+                _read = (length, RecipeFile.LoadOfRun(folder.Recipe), MetricsLog.Read(folder.Metrics).LastOrDefault());
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidDataException or RecipeException)
+        {
+            return status;
+        }
+        if (_read is not (_, { } recipe, { } row) || recipe.Stages.ToList().FindIndex(s => s.Name == row.Stage) is not (>= 0 and var index))
+            return status;
+        return status with
+        {
+            Name = recipe.Name,
+            Stages = [.. recipe.Stages.Select(s => s.Name)],
+            Stage = row.Stage,
+            StageIndex = index,
+            Step = row.StageStep,
+            StageSteps = recipe.Stages[index].Steps,
+            Metrics = new Dictionary<string, double>(row.Values),
+            SecondsLeft = null,
+        };
+    }
+}

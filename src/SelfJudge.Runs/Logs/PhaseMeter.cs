@@ -1,0 +1,37 @@
+using SelfJudge.Abstractions;
+
+namespace SelfJudge.Runs.Logs;
+
+/// <summary>Counts a run's work besides its steps, for those who watch. It is used in the turns of one grain.</summary>
+internal sealed class PhaseMeter(TimeProvider time)
+{
+    private const int Reports = 20, SmallestBatch = 16;
+
+    private RunPhase? _phase;
+    private long _began;
+
+    /// <summary>Null where all that was begun is done.</summary>
+    public RunPhase? Current => _phase?.Done < _phase?.Count ? _phase : null;
+
+    public void Begin(string name, int count) => (_phase, _began) = (new RunPhase(name, 0, count, null), time.GetTimestamp());
+
+    /// <summary>Counts work when it is done.</summary>
+    public async Task<T> Count<T>(Task<T> work, int items = 1)
+    {
+        var result = await work;
+        var done = _phase!.Done + items;
+        _phase = _phase with { Done = done, SecondsLeft = time.GetElapsedTime(_began).TotalSeconds * (_phase.Count - done) / done };
+        return result;
+    }
+
+    /// <summary>A whole phase, in batches that follow each other.</summary>
+    public async Task<IReadOnlyList<TResult>> InBatches<TItem, TResult>(string name, IReadOnlyList<TItem> items,
+        Func<TItem[], Task<IReadOnlyList<TResult>>> work)
+    {
+        Begin(name, items.Count);
+        var results = new List<TResult>();
+        foreach (var batch in items.Chunk(Math.Max(SmallestBatch, items.Count / Reports)))
+            results.AddRange(await Count(work(batch), batch.Length));
+        return results;
+    }
+}

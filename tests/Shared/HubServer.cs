@@ -1,0 +1,69 @@
+using System.Collections.Concurrent;
+using System.Security.Cryptography;
+using System.Text;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Logging;
+
+namespace SelfJudge.Tests.Shared;
+
+/// <summary>A hub on loopback. It redirects small files to itself, and weights to a storage on another port.</summary>
+internal sealed class HubServer(WebApplication app) : IAsyncDisposable
+{
+    public const string Commit = "0123456789abcdef0123456789abcdef01234567";
+
+    /// <summary>By ORG/NAME/PATH, or datasets/ORG/NAME/PATH.</summary>
+    public Dictionary<string, byte[]> Files { get; } = [];
+
+    public ConcurrentQueue<(string Path, string? Authorization, string? Range)> Requests { get; } = [];
+
+    /// <summary>What the storage makes of a file.</summary>
+    public Func<byte[], byte[]> Stored { get; set; } = bytes => bytes;
+
+    public string Address => app.Urls.First();
+
+    public static async Task<HubServer> Start()
+    {
+        var builder = WebApplication.CreateSlimBuilder();
+        builder.Logging.ClearProviders();
+        builder.WebHost.UseUrls("http://127.0.0.1:0", "http://127.0.0.1:0");
+        var built = builder.Build();
+        var server = new HubServer(built);
+        built.MapGet("/{**path}", server.Answer);
+        foreach (var file in Directory.GetFiles(TestData.Path("llama")))
+            server.Files[$"org/llama/{Path.GetFileName(file)}"] = File.ReadAllBytes(file);
+        await built.StartAsync();
+        return server;
+    }
+
+    public ValueTask DisposeAsync() => app.DisposeAsync();
+
+    private static bool IsLarge(string name) => name.EndsWith(".safetensors", StringComparison.Ordinal);
+
+    private IResult Answer(string path, HttpRequest request)
+    {
+        Requests.Enqueue((path, request.Headers.Authorization, request.Headers.Range));
+        var resolved = path.Replace($"/resolve/{Commit}", "", StringComparison.Ordinal);
+        return path.Split('/') switch
+        {
+            ["api", var kind, var owner, var name, "revision", _] => List($"{(kind == "models" ? "" : "datasets/")}{owner}/{name}/"),
+            ["small", .. var name] => Results.Bytes(Files[string.Join('/', name)]),
+            ["storage", .. var name] => Results.Bytes(Stored(Files[string.Join('/', name)]), enableRangeProcessing: true),
+            _ => Results.Redirect(IsLarge(path) ? $"{app.Urls.Last()}/storage/{resolved}" : $"/small/{resolved}"),
+        };
+    }
+
+    private IResult List(string prefix)
+    {
+        var siblings = Files.Where(f => f.Key.StartsWith(prefix, StringComparison.Ordinal)).Select(f => new
+        {
+            rfilename = f.Key[prefix.Length..],
+            size = f.Value.Length,
+            blobId = Convert.ToHexStringLower(CryptographicOperations.HashData(HashAlgorithmName.SHA1,
+                (byte[])[.. Encoding.ASCII.GetBytes($"blob {f.Value.Length}\0"), .. f.Value])),
+            lfs = IsLarge(f.Key) ? new { sha256 = Convert.ToHexStringLower(SHA256.HashData(f.Value)) } : null,
+        }).ToList();
+        return siblings.Count == 0 ? Results.Unauthorized() : Results.Json(new { sha = Commit, siblings });
+    }
+}
