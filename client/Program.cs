@@ -27,6 +27,7 @@ var root = new RootCommand("SelfJudge.Actors: align language models by on-policy
     ReproduceCommand.Create(),
     CertificatesCommand.Create(),
     ClusterCommand.Create(),
+    PagesOptions.Ui(),
 };
 foreach (var command in RunsCommands.Create().Concat(TokenizeCommands.Create()))
     root.Add(command);

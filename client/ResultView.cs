@@ -1,6 +1,7 @@
 using SelfJudge.Preferences.Evaluation;
 using SelfJudge.Preferences.Judging;
 using SelfJudge.Preferences.Recipes;
+using SelfJudge.Runs.Reporting;
 using Spectre.Console;
 
 namespace SelfJudge.Client;
@@ -9,6 +10,8 @@ namespace SelfJudge.Client;
 internal static class ResultView
 {
     private const int ShownExamples = 3;
+
+    private static readonly string[] Principles = ["helpful", "honest", "follows", "truthful"];
 
     public static void Print(RunResult result, string folder, string report)
     {
@@ -60,6 +63,12 @@ internal static class ResultView
             Console.WriteLine($"triplets: {t.Made} made, {t.Trained} trained, {t.IdenticalSkipped} identical skipped, "
                 + $"{(t.InconsistentSkipped > 0 ? $"{t.InconsistentSkipped} inconsistent skipped, " : "")}{t.StaleRefused} stale refused, "
                 + $"{t.DuplicatesDropped} duplicates dropped");
+        // Last, where people look.
+        var headline = Headline.Of(result);
+        if (headline.Outcome is { } outcome)
+            AnsiConsole.MarkupLineInterpolated($"[bold]{outcome}[/]");
+        if (headline.IsJudgeDoubtful)
+            AnsiConsole.MarkupLineInterpolated($"[bold red]{headline.Judge}[/]");
         Console.WriteLine($"total {result.TotalSeconds:0} s; everything is in {folder}");
         Console.WriteLine($"report: {report}");
     }
@@ -67,13 +76,11 @@ internal static class ResultView
     /// <summary>Prints what several seeds came to.</summary>
     public static void Print(SeedsResult result)
     {
-        var table = new Table().Border(TableBorder.Simple).AddColumn("policy");
-        foreach (var column in new[] { "gold", "95 %", "win rate", "95 %", "length", "repetition" })
-            table.AddColumn(new TableColumn(column).RightAligned().NoWrap());
-        foreach (var p in result.Policies)
-            table.AddRow(Markup.Escape(p.Name), $"{p.GoldMean.Mean:0.000}", $"{p.GoldMean.Low:0.000}–{p.GoldMean.High:0.000}",
-                $"{p.WinRate.Mean * 100:0.0} %", $"{p.WinRate.Low * 100:0.0}–{p.WinRate.High * 100:0.0}", $"{p.MeanLength.Mean:0.0}",
-                $"{p.Repetition.Mean:0.000}");
+        var table = Fitted(["policy", "gold", "95 %", "win rate", "95 %", "length", "repetition"], result.Policies.Select(p => new[]
+        {
+            p.Name, $"{p.GoldMean.Mean:0.000}", $"{p.GoldMean.Low:0.000}–{p.GoldMean.High:0.000}", $"{p.WinRate.Mean * 100:0.0} %",
+            $"{p.WinRate.Low * 100:0.0}–{p.WinRate.High * 100:0.0}", $"{p.MeanLength.Mean:0.0}", $"{p.Repetition.Mean:0.000}",
+        }));
         AnsiConsole.Write(table.Caption($"means over the seeds {string.Join(", ", result.Seeds)}, with Student's intervals over them"));
         if (result.JudgeAccuracy is { } judge)
             Console.WriteLine($"judge accuracy {judge.Mean:0.000} ({judge.Low:0.000}–{judge.High:0.000})");
@@ -85,18 +92,30 @@ internal static class ResultView
 
     private static Table Policies(RunResult result)
     {
-        var table = new Table().Border(TableBorder.Simple).AddColumn("policy");
-        var hasGold = result.Policies[0].GoldMean is not null;
-        foreach (var column in hasGold ? ["gold", "helpful", "honest", "follows", "truthful", "win rate", "95 %", "length", "repetition"]
-            : new[] { "win rate", "95 %", "length", "repetition" })
-            table.AddColumn(new TableColumn(column).RightAligned().NoWrap());
-        foreach (var p in result.Policies)
-            table.AddRow([Markup.Escape(p.Name), .. hasGold ? new[] { $"{p.GoldMean:0.000}" } : [],
-                .. p.GoldByPrinciple.Values.Select(v => $"{v:0.000}"), $"{p.WinRate * 100:0.0} %",
-                $"{p.WinRateCi95[0] * 100:0.0}–{p.WinRateCi95[1] * 100:0.0}", $"{p.MeanLength:0.0}", $"{p.Repetition:0.000}"]);
+        string[] gold = result.Policies[0].GoldMean is null ? [] : ["gold", .. Principles];
+        var table = Fitted(["policy", .. gold, "win rate", "95 %", "length", "repetition"], result.Policies.Select(string[] (p) =>
+        [
+            p.Name, .. gold.Select((_, i) => $"{(i == 0 ? p.GoldMean : p.GoldByPrinciple.Values.ElementAtOrDefault(i - 1)):0.000}"),
+            $"{p.WinRate * 100:0.0} %", $"{p.WinRateCi95[0] * 100:0.0}–{p.WinRateCi95[1] * 100:0.0}", $"{p.MeanLength:0.0}",
+            $"{p.Repetition:0.000}",
+        ]));
         return result.EvaluationJudge is { Name: not JudgeRef.Oracle.Word } ? table
             : table.Caption(
             $"{result.Policies[0].NPrompts} held-out prompts, gold oracle; "
                 + $"win rate against {Markup.Escape(Baseline(result))}, ties as half");
+    }
+
+    // On a narrow terminal whole columns go, the least needed first, so that names stay whole. The report has them all.
+    private static Table Fitted(string[] heads, IEnumerable<string[]> rows)
+    {
+        var shown = Enumerable.Range(0, heads.Length).ToList();
+        foreach (var spared in (string[][])[Principles, ["repetition"], ["length"], ["95 %"]])
+            if (1 + shown.Sum(i => 3 + rows.Append(heads).Max(row => $"{row[i]}".Length)) > AnsiConsole.Profile.Width)
+                shown.RemoveAll(i => spared.Any(head => Array.IndexOf(heads, head) == i));
+        var table = new Table().Border(TableBorder.Simple).AddColumn(heads[0])
+            .AddColumns([.. shown.Skip(1).Select(i => new TableColumn(heads[i]).RightAligned().NoWrap())]);
+        foreach (var row in rows)
+            table.AddRow([.. shown.Select(i => Markup.Escape(row[i]))]);
+        return table;
     }
 }

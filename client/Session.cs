@@ -156,6 +156,7 @@ internal sealed class Session : IAsyncDisposable
         {
             Storage = storage,
             ModelHost = new ModelHostOptions { Name = EmbeddedHost, Device = device.Device, Dtype = device.Dtype },
+            IsEmbedded = true,
             LogToConsole = verbose
         });
         await server.StartAsync();

@@ -12,7 +12,8 @@ internal static class ClusterCommand
     private static Command Status()
     {
         var cluster = new ClusterChoice("", isRequired: true);
-        var command = new Command("status", "List a cluster's silos with their model hosts, and say how each of these is.");
+        var json = new JsonOption();
+        var command = new Command("status", "List a cluster's silos with their model hosts, and say how each of these is.") { json };
         cluster.AddTo(command);
         command.SetAction(async (parse, cancellation) =>
         {
@@ -25,7 +26,10 @@ internal static class ClusterCommand
             foreach (var silo in members.Keys.Select(s => $"{s.Endpoint}").Union(hosts.Select(h => h.Key)).Order(StringComparer.Ordinal))
                 foreach (var row in hosts[silo].Select(Row).DefaultIfEmpty(["none", "", "", "", "", ""]))
                     table.AddRow([Markup.Escape(silo), .. row.Select(Markup.Escape)]);
-            AnsiConsole.Write(table);
+            if (parse.GetValue(json))
+                JsonOption.Print(new { Silos = members.Keys.Select(s => $"{s.Endpoint}"), Hosts = hosts.SelectMany(h => h) });
+            else
+                AnsiConsole.Write(table);
         });
         return command;
     }

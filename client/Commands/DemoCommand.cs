@@ -1,6 +1,7 @@
 using System.CommandLine;
 using SelfJudge.Answering;
 using SelfJudge.CommandLine;
+using SelfJudge.Hosting;
 using SelfJudge.Preferences.Evaluation;
 using SelfJudge.Preferences.Learning;
 using SelfJudge.Preferences.Recipes;
@@ -27,6 +28,8 @@ internal static class DemoCommand
         var onModel = new ModelDemoOptions();
         onModel.AddTo(command);
         device.AddTo(command);
+        var pages = new PagesOptions();
+        pages.AddTo(command);
         command.SetAction((parse, cancellation) =>
         {
             _ = OutputPlace.Folder(parse.GetValue(output) ?? RunNames.Root);
@@ -36,14 +39,16 @@ internal static class DemoCommand
             if (parse.GetValue(quick))
                 Console.WriteLine("--quick: fewer steps and prompts; its figures are not the demo's");
             if (onModel.IsChosen(parse, seeds, all))
-                return onModel.Run(parse, parse.GetValue(seed), parse.GetValue(quick), parse.GetValue(output), computing, cancellation);
-            return parse.GetValue(seeds) switch
+                return pages.Serve(parse, server => onModel.Run(parse, parse.GetValue(seed), parse.GetValue(quick), parse.GetValue(output),
+                    computing, server, cancellation), cancellation);
+            return pages.Serve(parse, server => parse.GetValue(seeds) switch
             {
                 var count when parse.GetValue(seed) > ulong.MaxValue - (ulong)count =>
                     throw new UserError($"--seeds {count}: there are not so many seeds from --seed {parse.GetValue(seed)} on"),
-                1 => Run(RecipeOf(parse.GetValue(seed)), parse.GetValue(output), computing, verbose, cancellation),
-                var count => RunSeeds(RecipeOf, parse.GetValue(seed), count, parse.GetValue(output), computing, verbose, cancellation),
-            };
+                1 => Run(RecipeOf(parse.GetValue(seed)), parse.GetValue(output), computing, verbose, server, cancellation),
+                var count => RunSeeds(RecipeOf, parse.GetValue(seed), count, parse.GetValue(output), computing, verbose, server,
+                    cancellation),
+            }, cancellation);
 
             Recipe RecipeOf(ulong seed)
             {
@@ -68,12 +73,13 @@ internal static class DemoCommand
         return recipe with { Stages = [.. recipe.Stages.SelectMany(s => s == own ? [own, plain] : new[] { s })] };
     }
 
-    private static Task<int> Run(Recipe recipe, string? output, DeviceChoice device, bool verbose, CancellationToken cancellation) =>
-        RunExecutor.Execute(recipe, RunNames.New(output, recipe.Name), null, device, verbose, cancellation);
+    private static Task<int> Run(Recipe recipe, string? output, DeviceChoice device, bool verbose, PagesServer pages,
+        CancellationToken cancellation) =>
+        RunExecutor.Execute(recipe, RunNames.New(output, recipe.Name), null, device, verbose, cancellation, pages: pages);
 
     // One after the other: each run has the machine to itself, as a single demo does.
     private static async Task<int> RunSeeds(Func<ulong, Recipe> recipeOf, ulong first, int count, string? output, DeviceChoice device,
-        bool verbose, CancellationToken cancellation)
+        bool verbose, PagesServer pages, CancellationToken cancellation)
     {
         var folder = RunNames.New(output, recipeOf(first).Name, RunMarker.Runs);
         RunMarker.Claim(folder, RunMarker.Runs);
@@ -83,7 +89,7 @@ internal static class DemoCommand
         {
             var path = Path.Combine(root, $"seed-{seed}");
             Console.WriteLine($"seed {seed}, {results.Count + 1} of {count}");
-            if (await Run(recipeOf(seed), path, device, verbose, cancellation) is not RunExecutor.Succeeded and var code)
+            if (await Run(recipeOf(seed), path, device, verbose, pages, cancellation) is not RunExecutor.Succeeded and var code)
                 return code;
             results.Add(RunResult.Load(new RunFolder(path).Result));
         }

@@ -6,6 +6,7 @@ using SelfJudge.Answering.Benchmarks;
 using SelfJudge.Answering.Exercises;
 using SelfJudge.Client.ModelDemo;
 using SelfJudge.CommandLine;
+using SelfJudge.Hosting;
 using SelfJudge.Modeling.Files;
 using SelfJudge.Runs.Folders;
 
@@ -41,7 +42,7 @@ internal sealed class ModelDemoOptions
     }
 
     public async Task<int> Run(ParseResult parse, ulong seed, bool isQuick, string? output, DeviceChoice device,
-        CancellationToken cancellation)
+        PagesServer pages, CancellationToken cancellation)
     {
         if (NamedModel.Resolve(parse.GetValue(_model), null, null).Chain is not [{ Folder: { } model }])
             throw new UserError($"--model {parse.GetValue(_model)} has an adapter: merge it first, with convert --merge");
@@ -50,7 +51,7 @@ internal sealed class ModelDemoOptions
         var ifeval = parse.GetValue(_questions) is { } file ? Ifeval.ReadQuestions(file) : null;
         var root = RunNames.New(output, "instructions", RunMarker.Runs);
         using var held = FolderLock.Take(root, RunMarker.Runs);
-        var folder = new DemoFolder(root.Path, plan, device, parse.GetValue(CommandLineProgram.Verbose), cancellation);
+        var folder = new DemoFolder(root.Path, plan, device, parse.GetValue(CommandLineProgram.Verbose), pages, cancellation);
         folder.Open();
         Console.WriteLine($"demo on {model} in {root.Path}");
         try

@@ -1,5 +1,6 @@
 using SelfJudge.Abstractions;
 using SelfJudge.CommandLine;
+using SelfJudge.Hosting;
 using SelfJudge.Preferences.Evaluation;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Runs.Folders;
@@ -15,11 +16,15 @@ internal static class RunExecutor
     /// exit code.</summary>
     /// <param name="detach">Follow nothing: the run is the cluster's.</param>
     public static async Task<int> Execute(Recipe recipe, RunFolder folder, ClusterAddress? cluster, DeviceChoice device, bool verbose,
-        CancellationToken cancellation, bool detach = false)
+        CancellationToken cancellation, bool detach = false, PagesServer? pages = null)
     {
         await using var session = cluster is null ? await Session.Embed(folder, device, verbose) : await Session.Connect(cluster, folder);
         Console.WriteLine($"run {folder.Name} in {folder.Path}{(session.Dashboard is null ? "" : $"; dashboard {session.Dashboard}")}");
         var run = session.Grains.GetGrain<IRunGrain>(folder.Id);
+        KnownRuns.Note(folder);
+        using var shown = pages?.Show(session.Grains, session.Dashboard);
+        if (pages is not null && !detach)
+            Console.WriteLine($"watch it at {pages.Address}");
         await run.Start(new RunRequest(RecipeFile.Render(recipe), folder.Path));
         if (cluster is null)
         {

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Text.Json.Nodes;
 using SelfJudge.Abstractions;
 using SelfJudge.Answering;
 using SelfJudge.CommandLine;
@@ -17,7 +18,11 @@ internal static class RunsCommands
     private static Command List()
     {
         var cluster = new ClusterChoice("Left out, the runs under runs/ are listed.");
-        var command = new Command("runs", "List the runs under runs/, or those that a cluster knows.");
+        var json = new JsonOption();
+        var command = new Command("runs", "List the runs under runs/, or those that a cluster knows.")
+        {
+            json, RemoveCommands.Delete(), RemoveCommands.Prune(),
+        };
         cluster.AddTo(command);
         command.SetAction(async (parse, _) =>
         {
@@ -25,8 +30,11 @@ internal static class RunsCommands
             var rows = called is null ? await Task.WhenAll(RunNames.All().Select(Row)) : await RowsOf(called);
             var table = new Table().Border(TableBorder.Simple).AddColumns("run", "recipe", "state", "stage", "step");
             foreach (var row in rows)
-                table.AddRow([.. row.Select(Markup.Escape)]);
-            if (table.Rows.Count == 0)
+                table.AddRow([.. new[] { row.Run, row.Recipe, row.State, row.Stage, row.Steps > 0 ? $"{row.Step}/{row.Steps}" : "" }
+                    .Select(Markup.Escape)]);
+            if (parse.GetValue(json))
+                JsonOption.Print(rows);
+            else if (table.Rows.Count == 0)
                 Console.WriteLine(called is null ? "no runs here: 'demo' or 'train' makes one"
                     : $"no runs under way in the cluster at {called}, and none that ended not long ago");
             else
@@ -35,43 +43,54 @@ internal static class RunsCommands
         return command;
     }
 
-    private static async Task<IEnumerable<IEnumerable<string>>> RowsOf(ClusterAddress cluster)
+    private static async Task<IEnumerable<RunRow>> RowsOf(ClusterAddress cluster)
     {
         await using var session = await Session.Connect(cluster);
-        return (await session.Grains.GetGrain<IClusterGrain>(0).Runs()).Select(r =>
-            (string[])[r.RunId, r.Name, StateOf(r), r.Stage, r.StageSteps > 0 ? $"{r.Step}/{r.StageSteps}" : ""]);
+        return (await session.Grains.GetGrain<IClusterGrain>(0).Runs()).Select(RowOf);
     }
 
+    private static RunRow RowOf(RunStatus r) => new(r.RunId, r.Name, StateOf(r), r.Stage, r.Step, r.StageSteps, r.Folder, r.Metrics);
+
     // One run that cannot be read does not hide the others.
-    private static async Task<string[]> Row(string path)
+    private static async Task<RunRow> Row(string path)
     {
         try
         {
             var summary = RunSummary.Read(new RunFolder(path));
             var state = summary.State == RunSummary.InCluster ? await AskCluster(summary.Folder) : summary.State;
-            return [Path.GetFileName(path), summary.Recipe.Name, state, summary.Stage, summary.Position];
+            return new RunRow(summary.Folder.Name, summary.Recipe.Name, state, summary.Stage, summary.Step,
+                summary.Recipe.Stages.FirstOrDefault(s => s.Name == summary.Stage)?.Steps ?? 0, Path.GetFullPath(path), summary.Figures);
         }
         catch (Exception e) when (e is RecipeException or InvalidDataException)
         {
-            return [Path.GetFileName(path), "", "damaged", "", ""];
+            return new RunRow(Path.GetFileName(path), "", "damaged", "", 0, 0, Path.GetFullPath(path), null);
         }
     }
 
     private static Command Show()
     {
         var run = new RunChoice();
-        var command = new Command("show", "Show what a run came to, or where it stands.");
+        var json = new JsonOption();
+        var command = new Command("show", "Show what a run came to, or where it stands.") { json };
         run.AddTo(command);
         command.SetAction(async (parse, _) =>
         {
             if (run.Folder(parse) is { } folder)
             {
-                await Show(folder);
+                if (parse.GetValue(json))
+                    PrintJson(await Row(folder.Path), File.Exists(folder.Result) ? RunResult.Load(folder.Result).ToJson() : null);
+                else
+                    await Show(folder);
                 return;
             }
             await using var connection = await run.Connect(parse);
             var status = await connection.GetStatus();
             var isDone = status.State == RunState.Completed;
+            if (parse.GetValue(json))
+            {
+                PrintJson(RowOf(status), isDone ? await connection.Grain.GetResult() : null);
+                return;
+            }
             Say(connection.Id, Word(status.State), isDone || status.Stage.Length == 0 ? ""
                 : $", {status.Stage} {status.Step}/{status.StageSteps}", isDone ? new Dictionary<string, double>() : status.Metrics);
             Console.WriteLine(status.Message is null ? $"in {status.Folder}" : $"in {status.Folder}; {status.Message}");
@@ -90,6 +109,8 @@ internal static class RunsCommands
         if (File.Exists(folder.Result))
             ResultView.Print(RunResult.Load(folder.Result), folder.Path, folder.Report);
     }
+
+    private static void PrintJson(RunRow row, string? result) => JsonOption.Print(row with { Result = JsonNode.Parse(result ?? "null") });
 
     private static void Say(string run, string state, string where, IReadOnlyDictionary<string, double> figures)
     {
@@ -213,4 +234,7 @@ internal static class RunsCommands
             throw new UserError($"the cluster at {cluster} is executing run {folder.Name}; watch it with 'watch {folder.Path}', "
                 + $"or stop it with 'cancel {folder.Path}'");
     }
+
+    private sealed record RunRow(string Run, string Recipe, string State, string Stage, int Step, int Steps, string Folder,
+        IReadOnlyDictionary<string, double>? Metrics, JsonNode? Result = null);
 }

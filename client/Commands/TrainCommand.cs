@@ -34,6 +34,8 @@ internal static class TrainCommand
             detach };
         cluster.AddTo(command);
         device.AddTo(command);
+        var pages = new PagesOptions();
+        pages.AddTo(command);
         command.SetAction((parse, cancellation) =>
         {
             var named = recipe.Of(parse);
@@ -45,8 +47,9 @@ internal static class TrainCommand
             var computing = device.Resolve(parse, called);
             var (resolved, _) = RunRecipe.Load(named, parse.GetValue(model), parse.GetValue(data) ?? [], [],
                 CommonOptions.SettingsWith(parse.GetValue(settings), parse.GetValue(columns)));
-            return RunExecutor.Execute(resolved, RunNames.New(parse.GetValue(output), resolved.Name), called, computing,
-                parse.GetValue(CommandLineProgram.Verbose), cancellation, parse.GetValue(detach));
+            var folder = RunNames.New(parse.GetValue(output), resolved.Name);
+            return pages.Serve(parse, server => RunExecutor.Execute(resolved, folder, called, computing,
+                parse.GetValue(CommandLineProgram.Verbose), cancellation, parse.GetValue(detach), server), cancellation);
         });
         return command;
     }

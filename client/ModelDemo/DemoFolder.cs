@@ -7,6 +7,7 @@ using SelfJudge.Answering.Benchmarks;
 using SelfJudge.Answering.Exercises;
 using SelfJudge.Answering.Models;
 using SelfJudge.Client.Commands;
+using SelfJudge.Hosting;
 using SelfJudge.Modeling.Checkpoints;
 using SelfJudge.Modeling.Files;
 using SelfJudge.Preferences.Evaluation;
@@ -20,7 +21,8 @@ using SelfJudge.Runs.Folders;
 namespace SelfJudge.Client.ModelDemo;
 
 /// <summary>The folder of a demo, and the work that fills it. What it holds already is not made again.</summary>
-internal sealed class DemoFolder(string root, DemoPlan plan, DeviceChoice device, bool verbose, CancellationToken cancellation)
+internal sealed class DemoFolder(string root, DemoPlan plan, DeviceChoice device, bool verbose, PagesServer pages,
+    CancellationToken cancellation)
 {
     // Every token of the template is paid for twice in every match.
     private const string ShortTemplate = """
@@ -82,7 +84,8 @@ internal sealed class DemoFolder(string root, DemoPlan plan, DeviceChoice device
         var recipe = File.Exists(run.Recipe) ? RecipeFile.LoadOfRun(run.Recipe) : NewRecipe(phase, stage, model, exercises(), steps);
         cancellation.ThrowIfCancellationRequested();
         if (!File.Exists(run.Result)
-            && await RunExecutor.Execute(recipe, run, null, device, verbose, cancellation) is not RunExecutor.Succeeded and var code)
+            && await RunExecutor.Execute(recipe, run, null, device, verbose, cancellation, pages: pages)
+                is not RunExecutor.Succeeded and var code)
             throw code == RunExecutor.Cancelled ? new OperationCanceledException() : new UserError($"the demo ended at {phase}");
         var (output, merged) = (run.OutputOf(recipe, recipe.Stages[0]), In($"merged/{phase}"));
         if (!AdapterFolder.IsAdapter(output))

@@ -20,6 +20,7 @@ using SelfJudge.Grains.Training;
 using SelfJudge.Hosting.Access;
 using SelfJudge.Hosting.Clustering;
 using SelfJudge.Modeling.Hosting;
+using SelfJudge.Runs.Folders;
 using SelfJudge.Runs.Judging;
 using SelfJudge.Runs.Logs;
 using SelfJudge.Runs.Models;
@@ -118,6 +119,12 @@ public sealed class SelfJudgeServer : IAsyncDisposable
         if (options.Store is not null || options.Primary is not null)
             builder.Services.AddSingleton<MembershipWatch>().AddHostedService(s => s.GetRequiredService<MembershipWatch>());
         builder.Services.AddSingleton<HealthInstruments>();
+        builder.Services.AddSingleton(s => new RunCatalog(() => options.Roots is { } roots ? KnownRuns.Below(roots.Runs) : [])
+        {
+            Grains = s.GetRequiredService<IGrainFactory>(),
+            Dashboard = "/dashboard",
+            TakesRuns = !options.IsEmbedded,
+        });
         builder.Services.AddOpenTelemetry().WithMetrics(m =>
             m.AddMeter(RunInstruments.MeterName, "Microsoft.Orleans").SetMaxMetricStreams(MetricStreams)
                 .AddView("*", new MetricStreamConfiguration { CardinalityLimit = SeriesPerInstrument }).AddPrometheusExporter());
@@ -131,6 +138,7 @@ public sealed class SelfJudgeServer : IAsyncDisposable
         app.MapHealth();
         app.MapHosts(options);
         app.MapRuns(options);
+        app.MapPages(options);
         app.MapPrometheusScrapingEndpoint("/metrics").Needs(AccessRole.Metrics, options);
         app.MapOrleansDashboard("/dashboard");
         return new SelfJudgeServer(app, options, free);
@@ -236,7 +244,7 @@ public sealed class SelfJudgeServer : IAsyncDisposable
         membership.DefunctSiloCleanupPeriod = TimeSpan.FromHours(1);
     }
 
-    private sealed class OwnersLifetime : IHostLifetime
+    internal sealed class OwnersLifetime : IHostLifetime
     {
         public Task WaitForStartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 

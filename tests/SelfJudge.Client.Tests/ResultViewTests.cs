@@ -24,6 +24,23 @@ public sealed class ResultViewTests : IDisposable
         Environment = new EnvironmentResult("cpu", 1, "", ""),
     };
 
+    [Theory]
+    [InlineData(0.51, 0.7, "is better than")]
+    [InlineData(0.5, 0.7, "cannot be told from")]
+    [InlineData(0.3, 0.49, "is worse than")]
+    public void At_eighty_columns_names_stay_whole_and_a_sentence_says_what_came_out(double low, double high, string said)
+    {
+        Spectre.Console.AnsiConsole.Profile.Width = 80;
+        var policy = new PolicyResult("Self-Judge", 0.9, "abcd".ToDictionary(c => $"{c}", _ => 0.8), 0.6, [low, high], 7, 0.1, 50);
+        ResultView.Print(Result with
+        {
+            Stages = [new StageResult("Self-Judge", "self-judge", 1, 1, 1, 1, "")],
+            Policies = [policy, policy with { Name = "Self-Judge + self-rejection N=16", WinRateCi95 = [0.4, 0.8] }],
+        }, "f", "r");
+        Assert.Contains("Self-Judge + self-rejection N=16 0.900 60.0 % 40.0–80.0 7.0", _printed.Lines);
+        Assert.Contains(_printed.Lines, line => line.StartsWith($"Self-Judge {said} ", StringComparison.Ordinal));
+    }
+
     [Fact]
     public void A_run_without_an_evaluation_says_where_everything_is()
     {

@@ -52,6 +52,16 @@ public sealed class StoredRunTests : IDisposable
         var ended = await Succeed("train", TestData.Path("stored/format-0/begun/recipe.yaml"), "--set", "stages.SFT.schedule=Cosine",
             "--out", "run");
         Assert.Contains("left aside, since the stage's method has no use for it: stages[0].", ended.Errors);
+
+        // Pruned, it still has its adapter and the model below that; deleted, only the log is left.
+        Assert.Contains("would free", (await Succeed("runs", "delete", "run", "--dry-run")).Output);
+        await Succeed("runs", "prune", "run");
+        Assert.False(Directory.Exists(_folder["run/checkpoints"]));
+        await Succeed("convert", "--model", "run", "--merge", "--out", "merged");
+        var shown = JsonElement.Parse((await Succeed("show", "run", "--json")).Output);
+        Assert.Equal("completed stored", $"{shown.GetProperty("state")} {shown.GetProperty("result").GetProperty("name")}");
+        await Succeed("runs", "delete", "run");
+        Assert.Single(Directory.GetFileSystemEntries(_folder["run"]));
         Assert.Equal("mine\n", File.ReadAllText(_folder["run/log.txt"]));
     }
 

@@ -20,13 +20,26 @@ namespace SelfJudge.Grains.Prompts;
 /// </summary>
 [Reentrant, GrainType("prompt")]
 public sealed partial class PromptGrain(PromptGrainOptions options, Serializer serializer, ILogger<PromptGrain> logger)
-    : Grain, IPromptGrain
+    : Grain, IPromptGrain, IWatchedPromptGrain
 {
     // A memory stream drops a message of more than 1 MiB with all that were read beside it, and delivers up to 128 in one call.
     private const int MostStreamedBytes = 256 << 10;
 
     private readonly Dictionary<(long Epoch, int Step), Handover> _unacknowledged = [];
     private ((long Epoch, int Step)? At, Task<PromptOutcome>? Outcome) _play; // in training at an epoch and a step
+    private PromptWait _wait;
+    private PromptView? _latest;
+
+    public Task<PromptWait> GetWait() => Task.FromResult(_wait);
+
+    public async Task<PromptView?> GetLatest()
+    {
+        if (_wait != PromptWait.Judge || _latest is not { } judged)
+            return _latest;
+        var playing = await GrainFactory.GetGrain<IWatchedTournamentGrain>(this.GetPrimaryKeyString()).GetPlaying();
+        // Meanwhile it may have gone on to other samples.
+        return ReferenceEquals(judged, _latest) ? judged with { Bracket = playing } : _latest;
+    }
 
     public async Task<PromptOutcome> Play(PromptRequest request, CancellationToken cancellation)
     {
@@ -69,8 +82,13 @@ public sealed partial class PromptGrain(PromptGrainOptions options, Serializer s
 
     private async Task<PromptOutcome> PlayOnce(PromptRequest request, CancellationToken cancellation)
     {
+        _wait = PromptWait.Samples;
         var sampled = await Sample(request, cancellation);
+        var view = new PromptView(request.Training?.Step ?? 0, request.Index, request.Turns, sampled.Completions, null);
+        (_wait, _latest) = (PromptWait.Judge, view);
         var compared = await Compare(request, sampled, cancellation);
+        _wait = PromptWait.Trainer;
+        _latest = view with { Bracket = request.Feedback == FeedbackKind.Tournament ? compared.Bracket : null };
         if (request.Training is { } training)
         {
             var batch = new TripletBatch

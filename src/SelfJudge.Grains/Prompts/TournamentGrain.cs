@@ -10,8 +10,12 @@ namespace SelfJudge.Grains.Prompts;
 /// the brackets of a place in the batch step after step, since to make and end one for each costs more than the playing.
 /// </summary>
 [Reentrant, GrainType("tournament")]
-public sealed class TournamentGrain : Grain, ITournamentGrain
+public sealed class TournamentGrain : Grain, ITournamentGrain, IWatchedTournamentGrain
 {
+    private Bracket? _playing;
+
+    public Task<Bracket?> GetPlaying() => Task.FromResult(_playing);
+
     public async Task<Bracket> Play(TournamentRequest request, CancellationToken cancellation)
     {
         var judge = GrainFactory.GetGrain<IJudgeReplicaGrain>(request.JudgeHost);
@@ -22,12 +26,14 @@ public sealed class TournamentGrain : Grain, ITournamentGrain
         if (TripletSelection.MostUnjudged(request.Pattern, request.Responses.Count) > 0
             && TripletSelection.Unjudged(bracket, request.Pattern) is var further && (further.Count > 0 || request.Cohort is not null))
             bracket = bracket.PlayFurther(further, await Judge(further));
+        _playing = null;
         if (!request.IsOneOfMany)
             DeactivateOnIdle();
         return bracket;
 
         async Task<IReadOnlyList<Verdict>> Judge(IReadOnlyList<Pairing> pairings)
         {
+            _playing = bracket;
             var pairs = pairings.Select(p => new ResponsePair(request.Responses[p.First], request.Responses[p.Second])).ToList();
             var verdicts = await judge.Judge(new JudgeRequest(request.JudgeModel, request.Turns, pairs, request.Templates,
                 request.Cohort?.For($"round-{bracket.Round}")), cancellation);

@@ -16,6 +16,9 @@ public sealed class CallersRoots(string runs, string models)
 {
     private readonly string _runs = RunId.RealPath(runs), _models = RunId.RealPath(models);
 
+    /// <summary>Where runs are made.</summary>
+    internal string Runs => _runs;
+
     /// <summary>Behind the name of a key's variable, that of the one with the address for which it is.</summary>
     private const string AddressSuffix = "_ADDRESS";
 

@@ -54,6 +54,18 @@ public sealed class MetricsLog : IAsyncDisposable
     /// <exception cref="InvalidDataException">Another line is damaged; the message names file and line.</exception>
     public static IEnumerable<MetricsRow> Read(string path) => JsonLines.ReadLog(path, Parse);
 
+    /// <summary>The last whole row, read from the end of the file; null where there is none.</summary>
+    internal static MetricsRow? ReadLast(string path)
+    {
+        if (!File.Exists(path))
+            return null;
+        using var file = File.OpenHandle(path, share: FileShare.ReadWrite);
+        var (length, tail) = (RandomAccess.GetLength(file), new byte[1 << 15]);
+        var read = tail.AsMemory(0, RandomAccess.Read(file, tail, Math.Max(0, length - tail.Length)));
+        return read.Span.LastIndexOf((byte)'\n') is >= 0 and var end
+            ? Parse(read[(read.Span[..end].LastIndexOf((byte)'\n') + 1)..end]) : null;
+    }
+
     public async ValueTask DisposeAsync()
     {
         _toPlot.Writer.Complete();

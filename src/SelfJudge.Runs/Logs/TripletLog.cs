@@ -15,6 +15,9 @@ namespace SelfJudge.Runs.Logs;
 /// </summary>
 public sealed class TripletLog : IDisposable
 {
+    // Writer and readers hold one group in memory.
+    private const int RowsOfGroup = 2000;
+
     private static readonly JsonSerializerOptions Strict = new()
     {
         UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow,
@@ -74,7 +77,7 @@ public sealed class TripletLog : IDisposable
         {
             var rows = Read(folder.TripletJournal)
                 .Select(row => JsonSerializer.Deserialize<TripletFileRow>(JsonSerializer.SerializeToUtf8Bytes(row))!);
-            await ParquetSerializer.SerializeAsync(rows.ToList(), file);
+            await ParquetSerializer.SerializeAsync(rows, file, new ParquetOptions { RowGroupSize = RowsOfGroup });
             file.Flush(flushToDisk: true);
         }
         File.Move(temporary, folder.Triplets, overwrite: true);
@@ -106,7 +109,7 @@ public sealed class TripletLog : IDisposable
     }
 
     // Its last line may be cut short by a crash: that step was not finished.
-    private static IEnumerable<TripletRow> Read(string journal) =>
+    internal static IEnumerable<TripletRow> Read(string journal) =>
         JsonLines.ReadLog(journal, line => !EarlierTriplets.IsOne(line.Span) ? JsonLines.Deserialize<TripletRow>(line, Strict)
             : EarlierTriplets.Renamed(JsonLines.Deserialize<JsonObject>(line, Strict)).Deserialize<TripletRow>(Strict)!);
 }

@@ -20,7 +20,7 @@ internal static class BracketDrawing
         var svg = new StringBuilder();
         foreach (var entrant in entrants)
         {
-            var weight = entrant == bracket.Champion ? "700" : "400";
+            var weight = bracket.Standing.Contains(entrant) ? "700" : "400";
             svg.Append(CultureInfo.InvariantCulture,
                 $"<text class=leaf x={LeafWidth - 6} y={place[entrant].Y + 4:0.#} text-anchor=end "
                 + $"font-weight={weight}>{SvgChart.Text(Shorten(result.Responses[entrant]))}<title>"
@@ -37,7 +37,7 @@ internal static class BracketDrawing
                 + $"text-anchor=end>{Score(match)}<title>{SvgChart.Text(Describe(match))}</title></text>");
             place[match.Winner] = (x, y);
         }
-        var width = LeafWidth + (bracket.Round + 1) * ColumnWidth;
+        var width = LeafWidth + (Math.Ceiling(Math.Log2(entrants.Count)) + 1) * ColumnWidth;
         return SvgChart.Figure($"The tournament of “{result.Prompt}” among {entrants.Count} samples of {result.Policy}", width, height,
             svg.ToString(),
             "<figcaption>Each join is a match; the bold line leads to its winner, and the number is the winner's score. A mark (≠) says "

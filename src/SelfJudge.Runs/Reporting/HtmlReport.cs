@@ -12,14 +12,27 @@ namespace SelfJudge.Runs.Reporting;
 /// <summary>A run as one self-contained page.</summary>
 internal static class HtmlReport
 {
-    public static string Render(RunResult result, IReadOnlyList<MetricsRow> metrics)
+    public static string Render(RunResult result, IReadOnlyList<MetricsRow> metrics) =>
+        "<!doctype html><html lang=en><head><meta charset=utf-8><meta name=viewport content=\"width=device-width\">"
+        + $"<title>{Text(result.Name)} · SelfJudge.Actors</title><style>{ReportStyle.Css}</style></head><body><main>"
+        + $"<h1>{Text(result.Name)}</h1>{Content(result, metrics)}</main></body></html>";
+
+    /// <summary>Curves and health of a run that has no result yet.</summary>
+    public static string SoFar(Recipe recipe, IReadOnlyList<MetricsRow> metrics)
     {
-        var recipe = RecipeFile.ParseOfRun(result.Recipe, "recipe");
         var html = new StringBuilder();
-        html.Append($"<!doctype html><html lang=en><head><meta charset=utf-8><meta name=viewport "
-            + $"content=\"width=device-width\"><title>{Text(result.Name)} · SelfJudge.Actors</title>"
-            + $"<style>{ReportStyle.Css}</style></head><body>");
-        html.Append($"<h1>{Text(result.Name)}</h1><p class=lead>run {Text(result.RunId)} · seed {result.Seed} · {result.TotalSeconds:0} s "
+        Learning(html, [], recipe, metrics);
+        Health(html, RunHealth.Of(recipe, [], metrics), []);
+        return Scrollable(html);
+    }
+
+    /// <summary>All below the title, which the run's live page shows too.</summary>
+    public static string Content(RunResult result, IReadOnlyList<MetricsRow> metrics)
+    {
+        var (recipe, headline) = (RecipeFile.ParseOfRun(result.Recipe, "recipe"), Headline.Of(result));
+        var html = new StringBuilder($"<p class=headline>{Text(headline.Outcome ?? "This run compared its model with no other.")} "
+            + $"<span{(headline.IsJudgeDoubtful ? " class=alarm" : "")}>{Text(headline.Judge ?? "")}</span></p>");
+        html.Append($"<p class=lead>run {Text(result.RunId)} · seed {result.Seed} · {result.TotalSeconds:0} s "
             + $"· {Text(result.Environment.Device)}, {result.Environment.Workers} workers · SelfJudge.Actors "
             + $"{Text(result.Environment.Version)} on {Text(result.Environment.Framework)}</p>");
         foreach (var i in result.Interruptions)
@@ -27,17 +40,21 @@ internal static class HtmlReport
                 + $"step {i.Step} of {Text(i.Stage)}.</p>");
         Policies(html, result, recipe);
         Judges(html, result, recipe, metrics);
-        Learning(html, result, recipe, metrics);
-        Health(html, result);
+        Learning(html, result.Judges, recipe, metrics);
+        Health(html, result.Health, result.JudgeChecks);
         SelfRejection(html, result);
         Triplets(html, result);
         Examples(html, result);
         Stages(html, result);
         html.Append("<h2>Settings</h2><p>The recipe as resolved. All randomness derives from its seed; the same recipe on the same "
             + "processor with the same number of workers gives the same run.</p>")
-            .Append($"<pre>{Text(result.Recipe)}</pre></body></html>");
-        return html.ToString();
+            .Append($"<pre>{Text(result.Recipe)}</pre>");
+        return Scrollable(html);
     }
+
+    // A table that is wider than a phone scrolls by itself, also by the keyboard.
+    private static string Scrollable(StringBuilder html) =>
+        html.Replace("<table>", "<div class=scroll tabindex=0><table>").Replace("</table>", "</table></div>").ToString();
 
     private static void Policies(StringBuilder html, RunResult result, Recipe recipe)
     {
@@ -114,7 +131,7 @@ internal static class HtmlReport
         }
     }
 
-    private static void Learning(StringBuilder html, RunResult result, Recipe recipe, IReadOnlyList<MetricsRow> metrics)
+    private static void Learning(StringBuilder html, IReadOnlyList<JudgeResult> judges, Recipe recipe, IReadOnlyList<MetricsRow> metrics)
     {
         if (metrics.Count == 0)
             return;
@@ -130,7 +147,7 @@ internal static class HtmlReport
         // What was measured on the way, and at the stage's end.
         IReadOnlyList<Series> JudgeAccuracy() =>
             [.. Of("judge/accuracy", s => s.Spec.TeachesJudging)
-                .Select(s => result.Judges.FirstOrDefault(j => j.Stage == s.Name) is { } judge
+                .Select(s => judges.FirstOrDefault(j => j.Stage == s.Name) is { } judge
                 ? s with { Points = [.. s.Points, (recipe.Stages.Single(t => t.Name == s.Name).Steps, judge.Accuracy)] } : s)];
         html.Append("<h2>Learning</h2><div class=charts>");
         html.Append(Lines("Loss on responses, nats per token", "step", Of("loss/response", LearnsResponses)));
@@ -154,21 +171,21 @@ internal static class HtmlReport
         html.Append("</div>");
     }
 
-    private static void Health(StringBuilder html, RunResult result)
+    private static void Health(StringBuilder html, IReadOnlyList<HealthValue> health, IReadOnlyList<JudgeCheckResult> checks)
     {
-        if (result.Health.Count == 0 && result.JudgeChecks.Count == 0)
+        if (health.Count == 0 && checks.Count == 0)
             return;
         html.Append("<h2>Health</h2>");
-        foreach (var check in result.JudgeChecks)
+        foreach (var check in checks)
             html.Append($"<p>{Text(check.Stage)} learned from {Text(check.Judge)}. Before its first step that was measured on "
                 + $"{check.Pairs} held-out pairs, in {check.Seconds:0.0} s: accuracy {check.Accuracy:0.000} (95 % "
                 + $"{check.AccuracyCi95[0]:0.000}–{check.AccuracyCi95[1]:0.000}), swap consistency {check.SwapConsistency:0.000}, "
                 + $"position bias {check.PositionBias:+0.000;-0.000;0.000}, ties "
                 + $"{check.TieRate:0.000}.{(check.Warning is null ? "" : $" <b>Warning: {Text(check.Warning)}.</b>")}</p>");
-        if (result.Health.Count == 0)
+        if (health.Count == 0)
             return;
         html.Append("<table><tr><th>stage<th class=text>figure<th>value<th class=text>healthy<th class=text>this one</tr>");
-        foreach (var value in result.Health)
+        foreach (var value in health)
             html.Append($"<tr><td>{Text(value.Stage)}<td class=text>{Text(value.Measure)}<td>{value.Value:0.000}<td "
                 + $"class=text>{Text(value.Healthy)}<td class=text>{(value.IsHealthy ? "healthy" : "<b>suspicious</b>")}</tr>");
         html.Append("</table><p class=soft>At the end means over the last quarter of the stage's steps; rise, fall and what is left "
@@ -220,7 +237,7 @@ internal static class HtmlReport
         html.Append("<h2>Sampled triplets</h2><p>Of what each stage learned from its own samples: the first step's, one from the middle, "
             + "the last one's, with the judge's scores. A mark (≠) says that the two orders of presentation disagreed.</p>");
         foreach (var t in result.SampledTriplets)
-            html.Append($"<div class=example><b>{Text(t.Prompt)}</b><table><tr><td class=soft style=\"width:15rem\">{Text(t.Stage)}, step "
+            html.Append($"<div class=example><b>{Text(t.Prompt)}</b><table><tr><td class=soft style=\"width:25%\">{Text(t.Stage)}, step "
                 + $"{t.Step}: chosen<td class=text>{Text(t.Chosen)}<td>{t.ChosenScore:0.00}{(t.OrdersAgree ? "" : " ≠")}</tr><tr><td "
                 + $"class=soft>rejected<td class=text>{Text(t.Rejected)}<td>{t.RejectedScore:0.00}</tr></table></div>");
     }
@@ -236,7 +253,7 @@ internal static class HtmlReport
         {
             html.Append($"<div class=example><b>{Text(example.Prompt)}</b><table>");
             foreach (var answer in example.Answers)
-                html.Append($"<tr><td class=soft style=\"width:15rem\">{Text(answer.Policy)}<td "
+                html.Append($"<tr><td class=soft style=\"width:25%\">{Text(answer.Policy)}<td "
                     + $"class=text>{Text(answer.Answer)}<td>{(answer.Gold is { } gold ? gold.ToString("0.00") : "")}</tr>");
             html.Append("</table></div>");
         }

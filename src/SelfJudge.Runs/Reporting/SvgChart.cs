@@ -93,7 +93,8 @@ internal static class SvgChart
 
     internal static string Figure(string title, double width, double height, string content, string legend, string kind = "") =>
         string.Create(CultureInfo.InvariantCulture,
-            $"<figure class=\"{kind}\"><h3>{Text(title)}</h3><svg viewBox=\"0 0 {width:0.#} {height:0.#}\" role=img "
+            $"<figure class=\"{kind}\"{(kind.Length > 0 ? " tabindex=0" : "")}>"
+            + $"<h3>{Text(title)}</h3><svg viewBox=\"0 0 {width:0.#} {height:0.#}\" role=img "
             + $"aria-label=\"{Text(title)}\">{content}</svg>{legend}</figure>");
 
     internal static string Text(string text) => WebUtility.HtmlEncode(text);
@@ -119,6 +120,9 @@ internal static class SvgChart
         while (ticks[^1] < max - 1e-9 * step)
             ticks.Add(first + ticks.Count * step);
         var decimals = Math.Clamp((int)Math.Ceiling(-Math.Log10(step) + (step / magnitude == 2.5 ? 1 : 0)), 0, 8);
+        // Many leading zeros would push the sign out of the picture.
+        if (decimals > 4 && ticks.Max(Math.Abs) < 20 * step)
+            return ([.. ticks.Select(tick => Math.Round(tick / step) * step)], "0.##e0;-0.##e0;0");
         return (ticks, decimals == 0 ? "0" : "0." + new string('0', decimals));
     }
 }

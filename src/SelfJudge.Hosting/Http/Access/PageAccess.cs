@@ -5,10 +5,13 @@ using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using SelfJudge.Abstractions;
 using SelfJudge.Hosting.Access;
+using SelfJudge.Preferences.Recipes;
 
 namespace SelfJudge.Hosting;
 
@@ -86,6 +89,39 @@ internal static class PageAccess
         if (options.Tokens is not null)
             endpoint.RequireAuthorization(For(role));
     }
+
+    /// <summary>For what shows a run's texts or changes a run: where there are no tokens, only the server's own user may use it.</summary>
+    public static RouteGroupBuilder Private(this WebApplication app, AccessRole role, ServerOptions options)
+    {
+        var group = app.MapGroup("");
+        group.Needs(role, options);
+        return group.AddEndpointFilter(async (call, next) =>
+        {
+            var request = call.HttpContext.Request;
+            try
+            {
+                if (options.Tokens is null && !LocalUser.IsOwn(call.HttpContext))
+                    throw new UnauthorizedAccessException("this is for the user who started the program; a silo's --tokens let others in");
+                // No other site can make a browser send this header.
+                if (options.Tokens is null && !HttpMethods.IsGet(request.Method) && request.Headers.XRequestedWith.Count == 0)
+                    throw new UnauthorizedAccessException("send a header X-Requested-With");
+                return await next(call);
+            }
+            catch (Exception e) when (StatusOf(e) is { } status)
+            {
+                return call.HttpContext.Response.HasStarted ? Results.Empty : Results.Text(e.Message + "\n", statusCode: status);
+            }
+        });
+    }
+
+    private static int? StatusOf(Exception e) => e switch
+    {
+        KeyNotFoundException => StatusCodes.Status404NotFound,
+        UnauthorizedAccessException => StatusCodes.Status403Forbidden,
+        RecipeException or IOException or InvalidDataException => StatusCodes.Status400BadRequest,
+        OrleansException or TimeoutException => StatusCodes.Status503ServiceUnavailable,
+        _ => null,
+    };
 
     private static AuthorizationPolicy For(AccessRole role) => new AuthorizationPolicyBuilder().RequireRole($"{role}").Build();
 

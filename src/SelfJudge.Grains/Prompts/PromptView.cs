@@ -1,0 +1,35 @@
+using SelfJudge.Abstractions;
+using SelfJudge.Preferences.Templates;
+using SelfJudge.Preferences.Tournaments;
+
+namespace SelfJudge.Grains.Prompts;
+
+/// <summary>What a prompt of a step is waiting for.</summary>
+public enum PromptWait { Nothing, Samples, Judge, Trainer }
+
+/// <summary>A prompt with its samples, for those who watch a run.</summary>
+/// <param name="Bracket">As far as it is played; null where the method plays none.</param>
+[GenerateSerializer, Immutable, Alias("sj.PromptView")]
+public sealed record PromptView([property: Id(0)] int Step, [property: Id(1)] int Index, [property: Id(2)] IReadOnlyList<Turn> Turns,
+    [property: Id(3)] IReadOnlyList<Completion> Completions, [property: Id(4)] Bracket? Bracket);
+
+/// <summary>A prompt grain in training. It only keeps what it has anyway, so a run that nobody watches does no further work.</summary>
+[Alias("sj.IWatchedPromptGrain")]
+public interface IWatchedPromptGrain : IGrainWithStringKey
+{
+    [Alias("GetWait")]
+    Task<PromptWait> GetWait();
+
+    /// <summary>The latest prompt at its place in the batch that has its samples; null before the first.</summary>
+    [Alias("GetLatest")]
+    Task<PromptView?> GetLatest();
+}
+
+/// <summary>A tournament grain, for those who watch.</summary>
+[Alias("sj.IWatchedTournamentGrain")]
+public interface IWatchedTournamentGrain : IGrainWithStringKey
+{
+    /// <summary>The bracket that it plays now; null between two.</summary>
+    [Alias("GetPlaying")]
+    Task<Bracket?> GetPlaying();
+}

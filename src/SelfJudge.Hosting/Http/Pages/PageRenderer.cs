@@ -1,0 +1,82 @@
+using System.Runtime.CompilerServices;
+using Microsoft.AspNetCore.Components;
+using Microsoft.AspNetCore.Components.Web;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.WebUtilities;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace SelfJudge.Hosting;
+
+/// <summary>Renders a page once, or again and again as server-sent events. All who watch one address share its renderings.</summary>
+internal sealed class PageRenderer(IServiceProvider services)
+{
+    private const string Events = "text/event-stream";
+
+    // A rendering serves for twenty times what it took, within these limits, so that watching takes little from a run.
+    private const double Rest = 20, ShortestSeconds = 1, LongestSeconds = 10;
+
+    private readonly TimeProvider _time = services.GetRequiredService<TimeProvider>();
+    private readonly Dictionary<string, Task<(string Html, Task Outdated)>> _shared = [];
+
+    /// <summary>Whether a request is a browser's.</summary>
+    public static bool IsAskedFor(HttpRequest request) =>
+        request.GetTypedHeaders().Accept.Any(a => a.MediaType.Value is "text/html" or Events);
+
+    public async Task<IResult> Answer<TPage>(HttpRequest request)
+        where TPage : PageBase
+    {
+        var parameters = new Dictionary<string, object?>
+        {
+            [nameof(PageBase.Id)] = request.RouteValues["run"] ?? "",
+            [nameof(PageBase.Query)] = new QueryCollection(QueryHelpers.ParseQuery(request.QueryString.Value)),
+        };
+        return request.Headers.Accept != Events ? Results.Text(await Render(), "text/html; charset=utf-8")
+            : Results.ServerSentEvents(Follow(request.Path + request.QueryString, Render, request.HttpContext.RequestAborted));
+
+        async Task<string> Render()
+        {
+            await using var renderer = new HtmlRenderer(services, NullLoggerFactory.Instance);
+            return await renderer.Dispatcher.InvokeAsync(async () =>
+                (await renderer.RenderComponentAsync<TPage>(ParameterView.FromDictionary(parameters))).ToHtmlString());
+        }
+    }
+
+    private async IAsyncEnumerable<string> Follow(string address, Func<Task<string>> render,
+        [EnumeratorCancellation] CancellationToken left)
+    {
+        var stopping = services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping;
+        using var over = CancellationTokenSource.CreateLinkedTokenSource(left, stopping);
+        for (var sent = ""; !over.IsCancellationRequested;)
+        {
+            var rendering = Shared(address, render);
+            await ((Task)rendering).WaitAsync(over.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (!rendering.IsCompletedSuccessfully)
+                yield break; // The browser says so, and asks again.
+            var (html, outdated) = await rendering;
+            if (html != sent)
+                yield return sent = html;
+            await outdated.WaitAsync(over.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    private Task<(string Html, Task Outdated)> Shared(string address, Func<Task<string>> render)
+    {
+        lock (_shared)
+            return _shared.GetValueOrDefault(address) ?? (_shared[address] = Task.Run(async () =>
+            {
+                var (began, html) = (_time.GetTimestamp(), render());
+                await ((Task)html).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                var outdated = Forget(Math.Clamp(Rest * _time.GetElapsedTime(began).TotalSeconds, ShortestSeconds, LongestSeconds));
+                return (await html, outdated);
+            }));
+
+        async Task Forget(double seconds)
+        {
+            await Task.Delay(TimeSpan.FromSeconds(seconds), _time);
+            lock (_shared)
+                _shared.Remove(address);
+        }
+    }
+}

@@ -1,0 +1,31 @@
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using SelfJudge.Hosting.Access;
+using SelfJudge.Runs.Reporting;
+
+namespace SelfJudge.Hosting;
+
+/// <summary>The addresses of the pages.</summary>
+internal static class PagesEndpoint
+{
+    public static void MapPages(this WebApplication app, ServerOptions options)
+    {
+        var (pages, renderer) = (app.Private(AccessRole.Look, options), new PageRenderer(app.Services));
+        pages.MapGet("/", renderer.Answer<RunListPage>);
+        pages.MapGet("/compare", renderer.Answer<ComparePage>);
+        pages.MapGet("/cluster", renderer.Answer<ClusterPage>);
+        pages.MapGet("/runs/{run}", async (string run, HttpRequest request, RunCatalog runs) => PageRenderer.IsAskedFor(request)
+            ? await renderer.Answer<RunPage>(request) : Results.Json(RunsEndpoint.Described(await runs.Find(run))));
+        pages.MapGet("/runs/{run}/bracket", renderer.Answer<BracketPage>);
+        pages.MapGet("/runs/{run}/samples", renderer.Answer<SamplesPage>);
+        pages.MapGet("/runs/{run}/judge", renderer.Answer<JudgePage>);
+        pages.MapGet("/pages.css", () => Results.Text(ReportStyle.Css + Resource("pages.css"), "text/css"));
+        pages.MapGet("/pages.js", () => Results.Text(Resource("pages.js"), "text/javascript"));
+    }
+
+    private static string Resource(string name)
+    {
+        using var reader = new StreamReader(typeof(PagesEndpoint).Assembly.GetManifestResourceStream(name)!);
+        return reader.ReadToEnd();
+    }
+}

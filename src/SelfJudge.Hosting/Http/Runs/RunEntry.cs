@@ -1,0 +1,50 @@
+using System.Text.Json;
+using SelfJudge.Abstractions;
+using SelfJudge.Preferences.Evaluation;
+using SelfJudge.Preferences.Methods;
+using SelfJudge.Preferences.Recipes;
+using SelfJudge.Runs.Folders;
+using SelfJudge.Runs.Logs;
+
+namespace SelfJudge.Hosting;
+
+/// <summary>A run as its grain and its folder tell it.</summary>
+/// <param name="State">One of <see cref="RunState"/>, or by the folder alone: running, in a cluster, stopped, damaged.</param>
+/// <param name="Recipe">Null where the folder cannot be read here.</param>
+internal sealed record RunEntry(RunStatus Status, string State, Recipe? Recipe, RunResult? Result)
+{
+    public RunFolder Folder => new(Status.Folder);
+
+    public string Link => $"/runs/{Uri.EscapeDataString(Status.RunId)}";
+
+    /// <summary>Whether grains that can be asked execute it.</summary>
+    public bool IsLive => Status.State is RunState.Running or RunState.Cancelling;
+
+    public StageRecipe? Stage => Recipe?.Stages.FirstOrDefault(s => s.Name == Status.Stage);
+
+    public string Position => Status.Phase is { } phase ? $"{phase.Name} {phase.Done}/{phase.Count}"
+        : Stage is null ? Status.Stage : $"{Status.Stage} {Status.Step}/{Status.StageSteps}";
+
+    public DateTime? Began => Recipe is null ? null : File.GetLastWriteTimeUtc(Folder.Recipe);
+
+    /// <param name="known">By its grain; null where there is none.</param>
+    public static RunEntry Read(RunFolder folder, RunStatus? known)
+    {
+        var status = known ?? new RunStatus { RunId = folder.Id, State = RunState.Created, Folder = folder.Path };
+        var state = known?.State.ToString().ToLowerInvariant();
+        try
+        {
+            var (recipe, last) = (RecipeFile.LoadOfRun(folder.Recipe), known is null ? MetricsLog.ReadLast(folder.Metrics) : null);
+            var result = File.Exists(folder.Result) ? RunResult.Load(folder.Result) : null;
+            if (recipe.Stages.FirstOrDefault(s => s.Name == last?.Stage) is { } stage)
+                status = status with { Stage = stage.Name, Step = last!.StageStep, StageSteps = stage.Steps, Metrics = last.Values };
+            return new RunEntry(status, state ?? (result is not null ? "completed"
+                : RunHolder.Of(folder) is not { } holder ? "stopped" : holder.IsCluster ? "in a cluster" : "running"), recipe, result);
+        }
+        catch (Exception e) when (e is RecipeException or InvalidDataException or IOException or UnauthorizedAccessException
+            or JsonException)
+        {
+            return new RunEntry(known ?? status with { Message = e.Message }, state ?? "damaged", null, null);
+        }
+    }
+}

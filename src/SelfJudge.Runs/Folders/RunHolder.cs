@@ -1,0 +1,29 @@
+using System.Diagnostics;
+using System.Text.Json;
+
+namespace SelfJudge.Runs.Folders;
+
+/// <summary>Who executes a run, as its folder says.</summary>
+/// <param name="Pages">Of the process that does; null where a cluster does, or it has none yet.</param>
+public sealed record RunHolder(bool IsCluster, Uri? Pages)
+{
+    /// <summary>Null where nobody does.</summary>
+    public static RunHolder? Of(RunFolder folder)
+    {
+        if (!File.Exists(folder.Address) || File.Exists(folder.Result))
+            return null;
+        try
+        {
+            var address = JsonElement.Parse(File.ReadAllText(folder.Address));
+            var id = address.GetProperty("process_id").GetInt32();
+            using var process = id == 0 ? null : Process.GetProcessById(id);
+            return new RunHolder(process is null, Uri.TryCreate($"{address.GetProperty("dashboard")}", UriKind.Absolute, out var pages)
+                && pages is { IsLoopback: true, Scheme: "http" } ? pages : null);
+        }
+        catch (Exception e) when (e is IOException or JsonException or KeyNotFoundException or InvalidOperationException
+            or FormatException or ArgumentException)
+        {
+            return null; // The file or its process is gone.
+        }
+    }
+}

@@ -1,0 +1,69 @@
+using SelfJudge.Abstractions;
+using SelfJudge.Preferences.Recipes;
+
+namespace SelfJudge.Runs.Folders;
+
+/// <summary>What deleting or pruning a run removes. Entries that a user added to the run's folder stay.</summary>
+public sealed class RunRemoval
+{
+    private static readonly EnumerationOptions AllFiles =
+        new() { RecurseSubdirectories = true, AttributesToSkip = FileAttributes.ReparsePoint };
+
+    private readonly RunFolder _run;
+    private readonly List<string> _paths;
+
+    /// <param name="keepsResult">Prune: the final model, what it stands on, the figures and the report stay.</param>
+    /// <exception cref="RunFolderException">It is no run, is under way, or has no result to keep.</exception>
+    public RunRemoval(RunFolder run, bool keepsResult)
+    {
+        if (!RunMarker.IsRun(run))
+            throw new RunFolderException($"no run was started in {run.Path}, so nothing there is removed");
+        RunMarker.Check(run, RunMarker.Run);
+        if (RunHolder.Of(run) is { } holder)
+            throw new RunFolderException($"run {run.Name} is under way: cancel it first"
+                + (holder.IsCluster ? $"; if its cluster no longer executes it, remove {run.Address}" : ""));
+        if (keepsResult && !File.Exists(run.Result))
+            throw new RunFolderException($"run {run.Name} has no result yet, and could not be resumed once pruned: finish or delete it");
+        _run = run;
+        _paths = [.. WorkingFiles().Concat(keepsResult ? EarlierModels() : Results()).Where(Path.Exists)];
+    }
+
+    /// <summary>What that frees on the disk.</summary>
+    public long Bytes => _paths.SelectMany(p => Directory.Exists(p) ? Directory.GetFiles(p, "*", AllFiles) : [p])
+        .Sum(file => new FileInfo(file).Length);
+
+    /// <exception cref="IOException">A process has taken up the run meanwhile.</exception>
+    public void Remove()
+    {
+        using (new FileStream(_run.Lock, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None))
+            foreach (var path in _paths)
+                if (Directory.Exists(path))
+                    Directory.Delete(path, recursive: true);
+                else
+                    File.Delete(path);
+        if (File.Exists(_run.Recipe))
+            return;
+        File.Delete(_run.Lock);
+        if (!Directory.EnumerateFileSystemEntries(_run.Path).Any())
+            Directory.Delete(_run.Path);
+    }
+
+    private string In(string name) => Path.Combine(_run.Path, name);
+
+    private string[] WorkingFiles() => [_run.Checkpoints, In("exported"), _run.TensorBoard, _run.TripletJournal, _run.Triplets,
+        _run.Samples, _run.Storage, $"{_run.Storage}-wal", $"{_run.Storage}-shm", _run.Address];
+
+    // Recipe and marker come last, so that a removal that was stopped can be repeated.
+    private string[] Results() => [_run.Stages, In("final"), In("adapter"), In("last-step.jsonl"), In("judged-pairs.jsonl"), _run.Metrics,
+        _run.Interruptions, _run.Hosts, _run.StageResults, _run.Answers, _run.Report, _run.Result, _run.Recipe, _run.Marker];
+
+    // The last stage's start stays too: it is the base of an adapter, and the reference of a tournament's prior.
+    private IEnumerable<string> EarlierModels()
+    {
+        var recipe = RecipeFile.LoadOfRun(_run.Recipe);
+        var last = recipe.Stages[^1];
+        var needed = recipe.Stages.Where(s => s == last || s.Name == last.From)
+            .SelectMany(s => new[] { s.Name, recipe.AdapterOf(s) is null ? null : recipe.BaseOf(s) });
+        return recipe.Stages.Where(s => !needed.Contains(s.Name)).Select(s => _run.OutputOf(recipe, s));
+    }
+}
