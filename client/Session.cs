@@ -9,6 +9,7 @@ using Orleans.Messaging;
 using SelfJudge.Abstractions;
 using SelfJudge.Answering;
 using SelfJudge.Client.Commands;
+using SelfJudge.CommandLine;
 using SelfJudge.Hosting;
 using SelfJudge.Modeling.Hosting;
 using SelfJudge.Runs.Folders;
@@ -201,6 +202,9 @@ internal sealed class Session : IAsyncDisposable
             await _silo.DisposeAsync();
         if (_client is not null)
         {
+            // Orleans sends cancellations in the background. Without them the hosts would finish work that nobody waits for.
+            if (Termination.IsRequested)
+                await Task.Delay(Pause * 2);
             await _client.StopAsync();
             _client.Dispose();
         }

@@ -33,6 +33,9 @@ public sealed class Termination : IDisposable
     /// once the wait is felt.</summary>
     public static bool IsExplained { get; set; }
 
+    /// <summary>Whether this process has been asked to end.</summary>
+    public static bool IsRequested { get; private set; }
+
     public void Dispose()
     {
         _over.Cancel();
@@ -50,6 +53,7 @@ public sealed class Termination : IDisposable
             EndNow(128 + (context.Signal == PosixSignal.SIGINT ? Interrupt : Terminate));
         if (_stop.IsCancellationRequested)
             return;
+        IsRequested = true;
         _stop.Cancel();
         _ = Tell();
     }

@@ -16,7 +16,11 @@ internal sealed class BatchRunner(ModelHostOptions options, HostDevice device, M
     // A caller is small beside one who has so many times as many samples under way.
     private const int SmallShare = 8;
 
+    // All other work waits for a slice, and a large batch on a CPU takes seconds for each token.
+    private static readonly TimeSpan LongestSlice = TimeSpan.FromSeconds(1);
+
     private TimeSpan _owed; // to small callers
+    private int _sliceTokens = options.SliceTokens;
 
     // What the model that was read last has read, until weights may change or another model is read.
     private (HostedModel Model, PrefixCache Cache)? _prefixes;
@@ -62,6 +66,7 @@ internal sealed class BatchRunner(ModelHostOptions options, HostDevice device, M
         }
         Advance(null, 0);
         _owed = time.GetElapsedTime(started);
+        _sliceTokens = (int)Math.Clamp(_sliceTokens * (LongestSlice / _owed), 1, options.SliceTokens);
     }
 
     /// <summary>Trains, in the time that a simulated device would take.</summary>
@@ -161,7 +166,7 @@ internal sealed class BatchRunner(ModelHostOptions options, HostDevice device, M
             foreach (var model in store.Models)
             {
                 var maxActive = (int)Math.Min((long)options.MaxActiveSequences + spare, model.MaxActiveSequences);
-                sampled[worker] += model.Lanes[worker].Run(options.SliceTokens, maxActive, model.Version,
+                sampled[worker] += model.Lanes[worker].Run(callers is null ? _sliceTokens : options.SliceTokens, maxActive, model.Version,
                     e => Told(e, WorkKind.Sampling, model.Id), callers);
             }
         });

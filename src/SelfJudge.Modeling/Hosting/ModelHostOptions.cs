@@ -85,7 +85,7 @@ public sealed record ModelHostOptions
     /// <summary>Sequences that a worker generates at once.</summary>
     public int MaxActiveSequences { get; init; } = 512;
 
-    /// <summary>Tokens by which running generations advance before other requests get their turn.</summary>
+    /// <summary>Tokens by which running generations advance before other requests get their turn; fewer where they are slow.</summary>
     public int SliceTokens { get; init; } = 8;
 
     /// <summary>Tokens a second that the device would sample whose place this one takes: so long the host waits after its work. Shows how
