@@ -40,7 +40,7 @@ public sealed partial class ErrorTests
     [InlineData("--recipe '': must not be empty", "train", "--recipe", "")]
     [InlineData("prompts '': must not be empty", "submit", "", "--out", "x")]
     [InlineData("tarin is no command of 'selfjudge': known are demo, jsft, train, plan, submit, compare, evaluate, generate, chat, "
-        + "judge, score, convert, recipes, data, reproduce, certificates, cluster, runs, show, watch, cancel, resume, "
+        + "judge, score, convert, recipes, data, reproduce, certificates, cluster, ui, runs, show, watch, cancel, resume, "
         + "tokenize, detokenize",
         "tarin", "--recipe", "x")]
     [InlineData("vali is no command of 'selfjudge recipes': known are list, show, copy, validate, schema, explain", "recipes", "vali", "x")]
