@@ -5,6 +5,7 @@ using SelfJudge.Bench.Measures;
 
 var soakSteps = Soak.DefaultSteps;
 string? modelFolder = null, ggufFile = null;
+var grainRounds = GrainsAgainstLoop.DefaultRounds;
 var interpreter = "python3";
 var (scalePrompts, scaleDevices) = (Scale.DefaultPrompts, Scale.DefaultDevices);
 Benchmark[] benchmarks =
@@ -12,7 +13,7 @@ Benchmark[] benchmarks =
     new("throughput", "training and sampling against the machine's limit", Throughput.Measure),
     new("types", "sampling by the type of the weights", WeightTypes.Measure),
     new("sampler", "drawing a token against sorting the vocabulary", SamplerDraw.Measure),
-    new("grains", "self-training through the grains against a bare loop", GrainsAgainstLoop.Measure),
+    new("grains", "self-training through the grains against a bare loop", bench => GrainsAgainstLoop.Measure(bench, grainRounds)),
     new("batching", "requests at once against one at a time", DynamicBatching.Measure),
     new("tournament", "a tournament of 16 against a single sample", TournamentCost.Measure),
     new("memory", "policy, reference and judge against one model", RoleMemory.Measure),
@@ -71,11 +72,13 @@ devices.Validators.Add(result =>
 });
 var model = new Option<DirectoryInfo>("--model") { Description = $"The Hugging Face folder of --only {RealModel.Name}." };
 var gguf = new Option<FileInfo>("--gguf") { Description = "The same model for llama.cpp, not quantized." };
+var once = new Option<bool>("--once") { Description = "One round of grains: enough to compare the losses, too few to time them." };
 var root = new RootCommand("Benchmarks of SelfJudge.Actors: every figure a ratio measured in this run.") { only, steps, prompts, devices,
-    python, model.AcceptExistingOnly(), gguf.AcceptExistingOnly(), output };
+    once, python, model.AcceptExistingOnly(), gguf.AcceptExistingOnly(), output };
 root.SetAction(async (parse, cancellation) =>
 {
     (soakSteps, interpreter) = (parse.GetValue(steps), parse.GetValue(python)!);
+    grainRounds = parse.GetValue(once) ? 1 : grainRounds;
     (scalePrompts, scaleDevices) = (parse.GetValue(prompts), parse.GetValue(devices));
     var chosen = parse.GetValue(only) is { Length: > 0 } names ? benchmarks.Where(b => names.Contains(b.Name))
         : benchmarks.Where(b => b.Name is not (Soak.Name or Scale.Name or AgainstPyTorch.Name or RealModel.Name));

@@ -10,10 +10,11 @@ namespace SelfJudge.Bench.Benchmarks;
 /// </summary>
 internal static class GrainsAgainstLoop
 {
-    private const int RoundCount = 5;
+    public const int DefaultRounds = 5;
+
     private const int StepsPerRound = 30;
 
-    public static async Task<IReadOnlyList<Figure>> Measure(Workbench bench)
+    public static async Task<IReadOnlyList<Figure>> Measure(Workbench bench, int rounds)
     {
         var start = Path.Combine(bench.Folder, "start");
         await bench.Host.SaveAsync(Workbench.Demo, start, "");
@@ -31,7 +32,7 @@ internal static class GrainsAgainstLoop
         var grains = new GrainRun(server, recipe, bench.Folder);
 
         List<Steps> bareSteps = [], grainSteps = [];
-        var results = await Rounds.Alternate(RoundCount, () => Record(bare.Run, bareSteps), () => Record(grains.Run, grainSteps));
+        var results = await Rounds.Alternate(rounds, () => Record(bare.Run, bareSteps), () => Record(grains.Run, grainSteps));
         foreach (var (mine, theirs) in grainSteps.Zip(bareSteps))
             if (!mine.Losses.SequenceEqual(theirs.Losses))
                 throw new InvalidOperationException("the bare loop and the grains do not train the same: their losses differ");
