@@ -58,7 +58,7 @@ public sealed class CallerGrain([PersistentState("caller")] IPersistentState<Cal
         }
         // Written first: a run must not be under way without an owner who can cancel it.
         var isNew = mine.TryAdd(run, prompts ?? 0);
-        await Write();
+        await state.WriteOrDeactivate(this);
         try
         {
             await Begin(GrainFactory.GetGrain<IRunGrain>(run), request);
@@ -67,24 +67,10 @@ public sealed class CallerGrain([PersistentState("caller")] IPersistentState<Cal
         catch (Exception e) when (isNew && e is not (TimeoutException or OrleansException))
         {
             mine.Remove(run);
-            await Write();
+            await state.WriteOrDeactivate(this);
             throw;
         }
         return run;
-    }
-
-    // After a failure the next call reads what is stored.
-    private async Task Write()
-    {
-        try
-        {
-            await state.WriteStateAsync();
-        }
-        catch
-        {
-            DeactivateOnIdle();
-            throw;
-        }
     }
 
     // It may go over to another silo first.

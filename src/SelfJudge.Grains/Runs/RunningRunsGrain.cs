@@ -19,25 +19,11 @@ public interface IRunningRunsGrain : IGrainWithIntegerKey
 [GrainType("running-runs")]
 public sealed class RunningRunsGrain([PersistentState("running-runs")] IPersistentState<RunningRunsState> state) : Grain, IRunningRunsGrain
 {
-    public Task Add(string run) => state.State.Runs.Add(run) ? Write() : Task.CompletedTask;
+    public Task Add(string run) => state.State.Runs.Add(run) ? state.WriteOrDeactivate(this) : Task.CompletedTask;
 
-    public Task Remove(string run) => state.State.Runs.Remove(run) ? Write() : Task.CompletedTask;
+    public Task Remove(string run) => state.State.Runs.Remove(run) ? state.WriteOrDeactivate(this) : Task.CompletedTask;
 
     public Task<IReadOnlyList<string>> List() => Task.FromResult<IReadOnlyList<string>>([.. state.State.Runs]);
-
-    // What could not be written is not known either: whoever asks next reads what is there.
-    private async Task Write()
-    {
-        try
-        {
-            await state.WriteStateAsync();
-        }
-        catch
-        {
-            DeactivateOnIdle();
-            throw;
-        }
-    }
 }
 
 /// <summary>What outlives the activation.</summary>
