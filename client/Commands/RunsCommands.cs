@@ -51,15 +51,20 @@ internal static class RunsCommands
 
     private static RunRow RowOf(RunStatus r) => new(r.RunId, r.Name, StateOf(r), r.Stage, r.Step, r.StageSteps, r.Folder, r.Metrics);
 
+    private static async Task<RunRow> ReadRow(RunFolder folder)
+    {
+        var summary = RunSummary.Read(folder);
+        var state = summary.State == RunSummary.InCluster ? await AskCluster(folder) : summary.State;
+        return new RunRow(folder.Name, summary.Recipe.Name, state, summary.Stage, summary.Step,
+            summary.Recipe.Stages.FirstOrDefault(s => s.Name == summary.Stage)?.Steps ?? 0, Path.GetFullPath(folder.Path), summary.Figures);
+    }
+
     // One run that cannot be read does not hide the others.
     private static async Task<RunRow> Row(string path)
     {
         try
         {
-            var summary = RunSummary.Read(new RunFolder(path));
-            var state = summary.State == RunSummary.InCluster ? await AskCluster(summary.Folder) : summary.State;
-            return new RunRow(summary.Folder.Name, summary.Recipe.Name, state, summary.Stage, summary.Step,
-                summary.Recipe.Stages.FirstOrDefault(s => s.Name == summary.Stage)?.Steps ?? 0, Path.GetFullPath(path), summary.Figures);
+            return await ReadRow(new RunFolder(path));
         }
         catch (Exception e) when (e is RecipeException or InvalidDataException)
         {
@@ -78,7 +83,7 @@ internal static class RunsCommands
             if (run.Folder(parse) is { } folder)
             {
                 if (parse.GetValue(json))
-                    PrintJson(await Row(folder.Path), File.Exists(folder.Result) ? RunResult.Load(folder.Result).ToJson() : null);
+                    PrintJson(await ReadRow(folder), File.Exists(folder.Result) ? RunResult.Load(folder.Result).ToJson() : null);
                 else
                     await Show(folder);
                 return;
