@@ -38,12 +38,13 @@ internal sealed class DemoEvaluation(DemoFolder folder, IReadOnlyList<DemoModel>
     {
         var (plan, name) = (folder.Plan, $"{split}".ToLowerInvariant());
         var maker = await folder.Draft(split, plan.HeldOutPrompts);
-        List<Question> Made(int count, bool unseen) => [.. maker.Make(count, folder.SeedOf(name), unseen).Select(e => e.Question)];
+        List<Question> Made(int count, ExerciseKinds kinds) => [.. maker.Make(count, folder.SeedOf(name), kinds).Select(e => e.Question)];
         List<DemoTable> tables =
         [
-            await Measure(name, $"Held-out {name} prompts, trained kinds", Made(plan.HeldOutPrompts, false), plan.Sampling,
+            await Measure(name, $"Held-out {name} prompts, trained kinds", Made(plan.HeldOutPrompts, ExerciseKinds.Brief), plan.Sampling,
                 m => m.IsJudge ? plan.Entrants : 1, ExamplesKept),
-            await Measure($"{name}-unseen", $"Held-out {name} prompts, kinds never trained", Made(plan.UnseenPrompts, true), plan.Sampling,
+            await Measure($"{name}-unseen", $"Held-out {name} prompts, kinds never trained", Made(plan.UnseenPrompts, ExerciseKinds.Unseen),
+                plan.Sampling,
                 _ => 1, ExamplesKept),
         ];
         if (ifeval is not null)

@@ -15,12 +15,13 @@ internal sealed record DemoPlan(string Model, ulong Seed, bool IsQuick, IReadOnl
 
     private static readonly string[] Stages = [Jsft, Dpo, Judge, SelfJudging];
 
-    public int Drafts => IsQuick ? 16 : 500;
+    public int Drafts => IsQuick ? 16 : 520;
     public int SampledPrompts => IsQuick ? 16 : 500;
     public int HeldOutPrompts => IsQuick ? 6 : 200;
     public int UnseenPrompts => IsQuick ? 2 : 40;
     public int Entrants => IsQuick ? 2 : 8;
-    public SamplingOptions Sampling => new(Temperature: 0.8, MaxNewTokens: IsQuick ? 80 : 320);
+    public SamplingOptions DraftSampling => new(Temperature: 0.7, MaxNewTokens: IsQuick ? 80 : 192);
+    public SamplingOptions Sampling => new(Temperature: 0.7, MaxNewTokens: IsQuick ? 80 : 256);
 
     public static string RecipeOf(string stage) => ShippedRecipes.PathOf($"instructions/{stage.ToLowerInvariant()}");
 

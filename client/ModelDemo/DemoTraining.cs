@@ -41,7 +41,7 @@ internal sealed class DemoTraining(DemoFolder folder, ExerciseMaker maker)
 
     private async Task<DemoModel> OnOwnSamples(string phase, DemoModel from)
     {
-        var (exercises, sampling) = (maker.Make(Plan.SampledPrompts, folder.SeedOf(phase)), $"{phase}-samples");
+        var (exercises, sampling) = (maker.Make(Plan.SampledPrompts, folder.SeedOf(phase), ExerciseKinds.Brief), $"{phase}-samples");
         var answers = await folder.Answer(sampling, from.Folder, [.. exercises.Select(e => e.Question)], Plan.Sampling, SamplesToSort,
             isJudged: false);
         var pairs = exercises.Zip(answers).SelectMany(p => SamplePairs.Of(p.First.Question, p.Second)).ToList();
@@ -63,6 +63,7 @@ internal sealed class DemoTraining(DemoFolder folder, ExerciseMaker maker)
     {
         var stage = Plan.StageOf(name);
         var taken = (steps ?? stage.Steps) * Math.Max(stage.Prompts, Math.Max(stage.PolicyExamples, stage.JudgePairs));
-        return maker.Make(taken + taken / 8 + 2, folder.SeedOf(phase));
+        return maker.Make(taken + taken / 8 + 2, folder.SeedOf(phase), name == DemoPlan.SelfJudging ? ExerciseKinds.Brief
+            : ExerciseKinds.Trained);
     }
 }

@@ -10,10 +10,10 @@ stages:
   - name: DPO
     method: dpo
     adapter: {r: 16, alpha: 32, targets: all-linear}
-    steps: 100
-    prompts: 16
-    loss: {kind: sigmoid, beta: 0.1, nll_weight: 0.3}
-    learning_rate: 4e-4
+    steps: 90
+    prompts: 12
+    loss: {kind: sigmoid, beta: 0.1, nll_weight: 0.5}
+    learning_rate: 6e-4
     schedule: cosine
     warmup: 0.1
     optimizer: {max_tokens_per_batch: 2048, beta2: 0.98, share_prefixes: true}

@@ -6,7 +6,8 @@ namespace SelfJudge.Answering.Exercises;
 internal enum ExerciseSplit { Train, Validation, Test }
 
 /// <summary>A request without instructions, and the model's own answer to it.</summary>
-internal sealed record Draft(string Topic, string Request, string Text = "");
+/// <param name="Sequel">Further sentences on the topic, for a version that goes on where it should end.</param>
+internal sealed record Draft(string Topic, string Request, string Text = "", string Sequel = "");
 
 /// <summary>Everyday requests, each a form filled with a topic.</summary>
 internal static class EverydayRequests
@@ -37,6 +38,14 @@ internal static class EverydayRequests
         "Give me some advice concerning {0}.", "Create a conversation in which two people discuss {0}.",
         "Write a cheerful tweet on {0}.", "I have to give a toast tonight. Make it about {0}.", "Write a brief essay on {0}.",
         "Make this sentence more vivid: \"Yesterday I read about {0}.\"",
+        "Write a riddle whose subject is {0}.", "Come up with a joke that involves {0}.", "Write a review of a book on {0}.",
+        "Write a cover letter for a job that has to do with {0}.", "Pitch a new business built around {0} to some investors.",
+        "Can you plan a weekend devoted to {0}?", "Describe the history of {0} in the style of a newspaper article.",
+        "What are some common mistakes that people make about {0}?", "Is it worth spending time on {0}? Give your reasons.",
+        "Rewrite the following in a formal tone: \"Hey, I am totally into {0} these days, you should check it out!\"",
+        "Suggest a name for a podcast on {0}, and say why it fits.", "Write a letter to the mayor of my town concerning {0}.",
+        "My colleague Dana says that nobody needs {0} any more. How could I reply to her?", "Outline a short report on {0} for my manager.",
+        "Pretend you are a pirate and talk about {0}.", "Critique this claim: \"There is nothing new to learn about {0}.\"",
     ];
 
     /// <summary>Different requests of one part, in the order of a seed; all that it has where they are fewer.</summary>

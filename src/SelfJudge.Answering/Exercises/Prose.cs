@@ -11,34 +11,53 @@ internal static partial class Prose
         [.. "about after also because been could every from have here into just like many more most only other should".Split(),
             .. "some such than that their them then there these they this very were what when where which while will with your".Split()];
 
-    /// <summary>Its whole sentences without markup, each once, up to where it begins to repeat itself.</summary>
-    public static List<string> Clean(string answer)
+    /// <summary>Its whole sentences without markup or announcement, each once, up to where it begins to repeat itself.</summary>
+    public static string Clean(string answer)
     {
-        var kept = new List<string>();
-        foreach (var sentence in TextUnits.Sentences(Spaces().Replace(Markup().Replace(answer, ""), " ")).Distinct()
-            .Where(s => s[^1] is '.' or '!' or '?' && TextUnits.Words(s) > 2))
+        var kept = "";
+        foreach (var sentence in Sentences(Markup().Replace(Announcement().Replace(answer, ""), "")).DistinctBy(s => s.Trim())
+            .Where(s => s.TrimEnd()[^1] is '.' or '!' or '?' && TextUnits.Words(s) > 2))
         {
-            if (Repetition.Of(string.Join(' ', [.. kept, sentence]), 4) > 0.05)
+            if (Repetition.Of(kept + sentence, 4) > 0.05)
                 break;
-            kept.Add(sentence);
+            kept += sentence;
         }
-        return kept;
+        return kept.Trim();
     }
 
-    /// <summary>Its sentences in so many groups of about the same size; in fewer where it has fewer sentences.</summary>
+    /// <summary>Its sentences, each with the spaces or line breaks that follow it, so that a poem or a letter keeps its lines.</summary>
+    public static List<string> Sentences(string text)
+    {
+        var (sentences, start) = (new List<string>(), 0);
+        foreach (var sentence in TextUnits.Sentences(text))
+        {
+            start = text.IndexOf(sentence, start, StringComparison.Ordinal) + sentence.Length;
+            var gap = text[start..^text.AsSpan(start).TrimStart().Length];
+            sentences.Add(sentence + (gap.Length == 0 ? " " : gap));
+        }
+        return sentences;
+    }
+
+    public static string Joined(IEnumerable<string> sentences) => string.Concat(sentences).Trim();
+
+    /// <summary>Its sentences on so many lines of about the same length; on fewer where it has fewer sentences.</summary>
     public static IEnumerable<string> Groups(string text, int count)
     {
-        var sentences = TextUnits.Sentences(text);
-        return sentences.Index().GroupBy(s => s.Index * count / sentences.Count, s => s.Item).Select(g => string.Join(' ', g));
+        var sentences = Sentences(text);
+        return sentences.Index().GroupBy(s => s.Index * count / sentences.Count, s => s.Item).Select(g => Spaces().Replace(Joined(g), " "));
     }
 
-    public static string First(string text, int sentences) => string.Join(' ', TextUnits.Sentences(text).Take(sentences));
+    public static string First(string text, int sentences) => Joined(Sentences(text).Take(sentences));
 
     /// <summary>Without the sentences that contain a word.</summary>
     public static string Without(string text, string word) =>
-        string.Join(' ', TextUnits.Sentences(text).Where(s => !s.Contains(word, StringComparison.OrdinalIgnoreCase)));
+        Joined(Sentences(text).Where(s => !s.Contains(word, StringComparison.OrdinalIgnoreCase)));
 
-    /// <summary>Words that carry meaning, the most frequent first.</summary>
+    /// <summary>With another word in the place of one, after that one has stood <paramref name="kept"/> times.</summary>
+    public static string Replaced(string text, string word, string other, int kept = 0) =>
+        Regex.Replace(text, $@"\b{Regex.Escape(word)}\b", m => kept-- > 0 ? m.Value : other, RegexOptions.IgnoreCase);
+
+    /// <summary>Words that carry meaning, the most frequent first, and equally frequent ones in the order of the text.</summary>
     public static List<string> Keywords(string text) => [.. LongWord().Matches(text).Select(m => m.Value).Where(w => !Common.Contains(w))
         .CountBy(w => w).OrderByDescending(w => w.Value).Select(w => w.Key)];
 
@@ -50,6 +69,9 @@ internal static partial class Prose
     }
 
     public static string Capitalized(string text) => text.Length == 0 ? text : char.ToUpperInvariant(text[0]) + text[1..];
+
+    [GeneratedRegex(@"\A(Sure|Of course|Certainly|Here)[^\n]*[:!]\s*\n")]
+    private static partial Regex Announcement();
 
     [GeneratedRegex(@"^[ \t]*(#+|[-•]|\d+\.)\s|[*""“”]", RegexOptions.Multiline)]
     private static partial Regex Markup();

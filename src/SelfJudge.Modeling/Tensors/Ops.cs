@@ -49,15 +49,11 @@ public static partial class Ops
     public static Tensor Empty(Device device, ScalarType type, params ReadOnlySpan<long> shape)
     {
         RequireScope();
-        return empty(shape, type, device);
+        return OnHugePages(empty(shape, type, device));
     }
 
     /// <summary>A new float32 tensor of zeros.</summary>
-    public static Tensor Zeros(Device device, params ReadOnlySpan<long> shape)
-    {
-        RequireScope();
-        return zeros(shape, ScalarType.Float32, device);
-    }
+    public static Tensor Zeros(Device device, params ReadOnlySpan<long> shape) => Empty(device, ScalarType.Float32, shape).zero_();
 
     /// <summary>A new tensor of zeros in the shape, type and place of another.</summary>
     public static Tensor ZerosLike(Tensor tensor)
@@ -73,7 +69,7 @@ public static partial class Ops
     public static Tensor KeptZeros(Device device, ScalarType type, params ReadOnlySpan<long> shape)
     {
         using var scope = Scope();
-        return zeros(shape, type, device).DetachFromDisposeScope();
+        return Empty(device, type, shape).zero_().DetachFromDisposeScope();
     }
 
     public static Tensor FromArray(int[] values, Device device)
@@ -145,6 +141,14 @@ public static partial class Ops
     {
         using var scope = Scope();
         return Floats(ToHost(tensor)).ToArray();
+    }
+
+    private static unsafe Tensor OnHugePages(Tensor fresh)
+    {
+        var bytes = fresh.NumberOfElements * fresh.ElementSize;
+        if (bytes > NativeHeap.HugePage && fresh is { device_type: DeviceType.CPU, dtype: ScalarType.Float32 or ScalarType.BFloat16 })
+            NativeHeap.PreferHugePages((nint)Start(fresh, out _), bytes);
+        return fresh;
     }
 
     private static void RequireScope()

@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using System.Runtime.Intrinsics;
+using SelfJudge.Modeling.Native;
 
 namespace SelfJudge.Modeling.Kernels.Cpu;
 
@@ -20,6 +21,7 @@ internal sealed unsafe class PackedMatrix : IPreparedMatrix
     {
         (Depth, Columns, IsNarrow) = (matrix.Rows, matrix.Columns, matrix.IsNarrow);
         _memory = (uint*)NativeMemory.AlignedAlloc((nuint)Bytes, 4096);
+        NativeHeap.PreferHugePages((nint)_memory, Bytes);
     }
 
     ~PackedMatrix() => Free();
