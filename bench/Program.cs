@@ -21,6 +21,7 @@ Benchmark[] benchmarks =
     new(AgainstPyTorch.Name, "training and sampling against eager PyTorch", bench => AgainstPyTorch.Measure(bench, interpreter)),
     new(Scale.Name, "a prompt after many others, and a step on several devices", bench => Scale.Measure(bench, scalePrompts, scaleDevices)),
     new(RealModel.Name, "a published model against the limit and llama.cpp", bench => RealModel.Measure(bench, modelFolder!, ggufFile)),
+    new(Pages.Name, "a run while pages follow it, and the page of a large run", Pages.Measure),
     new(Soak.Name, "memory over a long run", _ => Soak.Measure(soakSteps)),
 ];
 
@@ -28,8 +29,8 @@ var only = new Option<string[]>(
     "--only")
 {
     Description =
-    $"Runs these benchmarks alone; {Soak.Name} and {Scale.Name}, which are long, and {AgainstPyTorch.Name}, which needs PyTorch, run "
-        + "only so.",
+    $"Runs these benchmarks alone; {Soak.Name}, {Scale.Name} and {Pages.Name}, which are long, and {AgainstPyTorch.Name}, which "
+        + "needs PyTorch, run only so.",
     AllowMultipleArgumentsPerToken = true
 };
 only.AcceptOnlyFromAmong([.. benchmarks.Select(b => b.Name)]);
@@ -81,7 +82,7 @@ root.SetAction(async (parse, cancellation) =>
     grainRounds = parse.GetValue(once) ? 1 : grainRounds;
     (scalePrompts, scaleDevices) = (parse.GetValue(prompts), parse.GetValue(devices));
     var chosen = parse.GetValue(only) is { Length: > 0 } names ? benchmarks.Where(b => names.Contains(b.Name))
-        : benchmarks.Where(b => b.Name is not (Soak.Name or Scale.Name or AgainstPyTorch.Name or RealModel.Name));
+        : benchmarks.Where(b => b.Name is not (Soak.Name or Scale.Name or Pages.Name or AgainstPyTorch.Name or RealModel.Name));
     (modelFolder, ggufFile) = (parse.GetValue(model)?.FullName, parse.GetValue(gguf)?.FullName);
     try
     {
@@ -113,4 +114,9 @@ var passing = new Argument<int>("prompts");
 scale.Add(passing);
 scale.SetAction(parse => Scale.Run(parse.GetValue(passing)));
 root.Add(scale);
+var serve = new Command(Pages.Command) { Hidden = true };
+var served = new Argument<string>("run");
+serve.Add(served);
+serve.SetAction(parse => Pages.Serve(parse.GetRequiredValue(served)));
+root.Add(serve);
 return await root.Parse(args).InvokeAsync();

@@ -28,6 +28,7 @@ var root = new RootCommand("SelfJudge.Actors: align language models by on-policy
     CertificatesCommand.Create(),
     ClusterCommand.Create(),
     PagesOptions.Ui(),
+    CompletionCommand.Create(),
 };
 foreach (var command in RunsCommands.Create().Concat(TokenizeCommands.Create()))
     root.Add(command);

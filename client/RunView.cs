@@ -8,6 +8,9 @@ internal static class RunView
 {
     private const string Closing = "measuring and saving its model";
 
+    // Of a stage that is done: with all of them the table would not fit on a screen.
+    private const int FiguresKept = 2;
+
     private static readonly TimeSpan Refresh = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan LinePeriod = TimeSpan.FromSeconds(10);
 
@@ -25,19 +28,25 @@ internal static class RunView
     /// <summary>Follows a run to its end. Returns its last status.</summary>
     public static async Task<RunStatus> Follow(Func<Task<RunStatus>> ask, CancellationToken cancellation)
     {
+        var told = new HashSet<string>();
+        IEnumerable<string> News(RunStatus status) => IsOver(status.State) ? [] : status.Message?.Split('\n').Where(told.Add) ?? [];
+        var seen = new Dictionary<string, RunStatus>();
         if (IsLive)
             return await AnsiConsole.Live(new Table()).AutoClear(true).StartAsync(context => Poll(ask, status =>
             {
-                context.UpdateTarget(Table(status));
+                // Above the table, where it stays when the table is gone.
+                foreach (var note in News(status))
+                    AnsiConsole.Write(new Text($"note: {note}\n", new Style(Color.Red, decoration: Decoration.Bold)));
+                if (status.Metrics.Count > 0)
+                    seen[status.Stage] = status;
+                context.UpdateTarget(Table(status, seen));
                 context.Refresh();
             }, cancellation));
         var last = (Stage: "", Step: -1, Phase: (RunPhase?)null, At: DateTime.MinValue);
-        var told = new HashSet<string>();
         return await Poll(ask, status =>
         {
-            if (!IsOver(status.State))
-                foreach (var warning in status.Message?.Split('\n').Where(told.Add) ?? [])
-                    Console.WriteLine($"note: {warning}");
+            foreach (var note in News(status))
+                Console.WriteLine($"note: {note}");
             var isSame = status.Step == last.Step && status.Phase == last.Phase;
             if (status.Stage == last.Stage && (isSame || DateTime.UtcNow - last.At < LinePeriod))
                 return;
@@ -69,7 +78,8 @@ internal static class RunView
         return $"{s.Seconds,6:0} s  {position,-24} {figures}{speed}{remaining}";
     }
 
-    public static Table Table(RunStatus s)
+    /// <param name="seen">The last status of each stage that was seen, whose figures stay when the stage is done.</param>
+    public static Table Table(RunStatus s, IReadOnlyDictionary<string, RunStatus>? seen = null)
     {
         var table = new Table().Border(TableBorder.Rounded).AddColumn("stage").AddColumn(new TableColumn("step").RightAligned())
             .AddColumn("").AddColumn("figures");
@@ -82,7 +92,8 @@ internal static class RunView
                     : $"[grey]{Markup.Escape(stage)}[/]",
                 isNow ? $"{s.Step}/{s.StageSteps}" : isDone ? "done" : "",
                 isNow ? Progress(s.Step, s.StageSteps) : "",
-                isNow ? string.Join("  ", Figures(s).Select(f => $"{f.Label} [bold]{f.Value}[/]")) : "");
+                isNow ? Marked(Figures(s))
+                    : isDone && seen?.GetValueOrDefault(stage) is { } then ? Marked(Figures(then).Take(FiguresKept)) : "");
         }
         if (!s.Stages.Contains(s.Stage) && !IsOver(s.State))
             table.AddRow($"[bold]{Markup.Escape(s.Stage)}[/]", "", "", "");
@@ -92,9 +103,12 @@ internal static class RunView
                 : IsClosing(s) ? $" · {Closing}" : s.SecondsLeft is { } left ? $" · {left:0} s left in this stage" : "")
             + (s.TokensPerSecond > 0 ? $" · {s.TokensPerSecond:#,0} tokens/s" : "")
             + (t.Made > 0 ? $" · triplets: {t.Trained} trained, {t.IdenticalSkipped} identical, "
-                + $"{(t.InconsistentSkipped > 0 ? $"{t.InconsistentSkipped} inconsistent, " : "")}{t.StaleRefused} stale" : "")
-            + (s.Message is null ? "" : $" · {Markup.Escape(s.Message.Replace("\n", " · ", StringComparison.Ordinal))}"));
+                + $"{(t.InconsistentSkipped > 0 ? $"{t.InconsistentSkipped} inconsistent, " : "")}{t.StaleRefused} stale" : ""));
     }
+
+    // One a line, so that none is torn from its name at 80 columns.
+    private static string Marked(IEnumerable<(string Label, string Value)> figures) =>
+        string.Join('\n', figures.Select(f => $"{f.Label} [bold]{f.Value}[/]"));
 
     private static string Told(RunPhase phase) =>
         $"{phase.Name} {phase.Done}/{phase.Count}{(phase.SecondsLeft is { } left ? $", {Math.Ceiling(left)} s left" : "")}";

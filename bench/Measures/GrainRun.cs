@@ -16,12 +16,16 @@ internal sealed class GrainRun(SelfJudgeServer server, Recipe recipe, string fol
 
     private int _runs;
 
-    public async Task<Steps> Run()
+    public Task<Steps> Run() => Run(_ => { });
+
+    /// <param name="started">Is told the run's id.</param>
+    public async Task<Steps> Run(Action<string> started)
     {
         var id = $"run-{++_runs}";
         var files = new RunFolder(Path.Combine(folder, id));
         var run = server.Grains.GetGrain<IRunGrain>(id);
         await run.Start(new RunRequest(RecipeFile.Render(recipe), files.Path));
+        started(id);
         await Follow(run, Poll, _ => { });
         // The first step's time holds the opening of the stage.
         var rows = MetricsLog.Read(files.Metrics).Select(r => r.Values).ToList();

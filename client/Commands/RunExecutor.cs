@@ -42,8 +42,9 @@ internal static class RunExecutor
                 return await Tell(run, folder, status);
             }
         }
-        Console.WriteLine($"run {folder.Id} goes on in the cluster at {cluster}; follow it with: watch {folder.Path}, stop it with: cancel "
-            + $"{folder.Path}");
+        Console.WriteLine($"run {folder.Id} goes on in the cluster at {cluster}");
+        Console.WriteLine($"follow it with: {PastedCommand.Of("watch", folder.Path)}");
+        Console.WriteLine($"stop it with: {PastedCommand.Of("cancel", folder.Path)}");
         return detach ? Succeeded : Cancelled;
     }
 
@@ -62,7 +63,7 @@ internal static class RunExecutor
                 ResultView.Print(RunResult.FromJson((await run.GetResult())!), folder.Path, folder.Report);
                 return Succeeded;
             case RunState.Cancelled:
-                Console.WriteLine($"cancelled{Reached(status)}; go on with: resume {folder.Path}");
+                Console.WriteLine($"cancelled{Reached(status)}; go on with: {PastedCommand.Of("resume", folder.Path)}");
                 return Cancelled;
             case RunState.Failed:
                 var made = Directory.Exists(folder.Path) ? $"\nwhat it made is in {folder.Path}; {WhatNext(status, folder)}" : "";
@@ -75,6 +76,6 @@ internal static class RunExecutor
     }
 
     private static string WhatNext(RunStatus status, RunFolder folder) => status.CanResume
-        ? $"once the cause is mended, go on with: resume {folder.Path}"
+        ? $"once the cause is mended, go on with: {PastedCommand.Of("resume", folder.Path)}"
         : "a resumed run would fail again: start one with other settings, in another folder";
 }

@@ -114,7 +114,18 @@ public sealed record TripletRequest(
     [property: Id(3)] TripletPattern Pattern,
     [property: Id(4)] long PolicyVersion,
     [property: Id(5)] int? MaxStaleness,
-    [property: Id(6)] bool RequireAgreement = false);
+    [property: Id(6)] bool RequireAgreement = false)
+{
+    /// <summary>So many prompts at the beginning of the batch also hand over all their samples and their bracket, for the run's
+    /// report.</summary>
+    [Id(8)]
+    public int ShownPrompts { get; init; }
+}
+
+/// <summary>All samples of a prompt and their bracket.</summary>
+/// <param name="Bracket">Null where the method plays none.</param>
+[GenerateSerializer, Immutable, Alias("sj.ShownPrompt")]
+public sealed record ShownPrompt([property: Id(0)] IReadOnlyList<Completion> Completions, [property: Id(1)] Bracket? Bracket);
 
 /// <summary>What came of a prompt.</summary>
 /// <param name="Bracket">Unplayed where no tournament was asked for.</param>
@@ -219,6 +230,10 @@ public sealed record TripletBatch
     /// <summary>What else the prompt's samples and matches say, by the names under which a step's means are logged.</summary>
     [Id(12)]
     public IReadOnlyDictionary<string, double> Figures { get; init; } = new Dictionary<string, double>();
+
+    /// <summary>Null but for the prompts of <see cref="TripletRequest.ShownPrompts"/>.</summary>
+    [Id(13)]
+    public ShownPrompt? Shown { get; init; }
 }
 
 /// <summary>A completion and what it is worth by the stage's feedback.</summary>

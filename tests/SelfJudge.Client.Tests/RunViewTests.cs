@@ -38,11 +38,10 @@ public sealed class RunViewTests
         AnsiConsole.Write(RunView.Table(TestStatus.Of(RunState.Running, "Self-Judge", 5, 20, metrics: ("loss", 0.25)) with
         {
             Triplets = new TripletCounts(10, 7, 1, 2, 0),
-            Message = "one\ntwo",
-        }));
-        Assert.Contains("JSFT done", printed.Lines);
+        }, new Dictionary<string, RunStatus> { ["JSFT"] = TestStatus.Of(RunState.Running, "JSFT", 9, 9, metrics: ("loss", 0.5)) }));
+        Assert.Contains("JSFT done loss 0.500", printed.Lines);
         Assert.Contains($"Self-Judge 5/20 {new string('━', 20)} loss 0.250", printed.Lines);
-        Assert.EndsWith("running · 12 s · triplets: 7 trained, 2 identical, 1 stale · one · two", string.Join(' ', printed.Lines));
+        Assert.EndsWith("running · 12 s · triplets: 7 trained, 2 identical, 1 stale", string.Join(' ', printed.Lines));
     }
 
     [Theory]

@@ -30,7 +30,7 @@ public sealed class EvaluationTests : IDisposable
             Assert.True(p!["gold_mean"] is null && (double)p["win_rate"]! is >= 0 and <= 1 && (double)p["mean_length"]! > 0));
         Assert.InRange((double)result["evaluation_judge"]!["judge_mass"]!, 0, 1);
         Assert.InRange((double)result["judge_accuracy"]!, 0, 1);
-        Assert.Contains("judged by JSFT, the model&#39;s own judge; not independent", File.ReadAllText(_folder["own/report.html"]),
+        Assert.Contains("judged by JSFT, the model&#x27;s own judge; not independent", File.ReadAllText(_folder["own/report.html"]),
             StringComparison.Ordinal);
 
         // The same run, judged by a model from elsewhere: the answers are the same, the verdicts are another's.

@@ -40,13 +40,13 @@ async function look(name, awaited) {
   await page.waitForLoadState();
   if (await page.locator("#live").count()) await page.uncheck("#live");
   await page.evaluate(axe.source);
-  for (const [width, colorScheme] of [[390, "dark"], [1400, "light"]]) {
+  for (const [width, colorScheme] of [[390, "dark"], [390, "light"], [1400, "dark"], [1400, "light"]]) {
     await page.setViewportSize({ width, height: 1100 });
     await page.emulateMedia({ colorScheme });
     const { violations } = await page.evaluate(() => window.axe.run());
     faults.push(...violations.map(v => `${name}, ${width}: ${v.id}: ${v.nodes[0].html.slice(0, 150)}`));
     if (await page.evaluate(() => document.documentElement.scrollWidth > innerWidth)) faults.push(`${name} is wider than ${width}`);
-    await page.screenshot({ path: `${PICTURES}/${name}-${width}.png` });
+    await page.screenshot({ path: `${PICTURES}/${name}-${width}-${colorScheme}.png` });
   }
 }
 
@@ -61,7 +61,7 @@ try {
   await page.locator("a.line").first().click();
   const step = await page.getByText("in the batch").textContent();
   await page.getByText(step).waitFor({ state: "detached" });
-  await look("bracket", "#matches td");
+  await look("bracket", ".matches td");
   await follow("Cluster");
   await look("cluster", "td:text('embedded')");
   await follow("All runs");
@@ -99,10 +99,17 @@ try {
 
   await page.goto(`file://${process.cwd()}/done/report.html`);
   await look("report", ".headline");
+  await page.getByText("Self-Judge: 32 prompts with 128 samples").click();
+  await page.locator(".stored summary").last().click();
+  await page.locator(".stored .card").last().scrollIntoViewIfNeeded();
+  await look("stored", ".stored[open] .matches td");
+  await page.pdf({ path: `${PICTURES}/report.pdf` });
+
   await page.goto(past);
-  await follow("done");
-  await press("Delete");
-  await page.waitForURL(past);
+  await Promise.all([page.waitForResponse(/prune$/), press("Prune done")]);
+  assert.ok(existsSync("done/report.html") && !existsSync("done/checkpoints"));
+  await press("Delete done");
+  await page.getByLabel("Compare done").waitFor({ state: "detached" });
   assert.ok(!existsSync("done"));
   assert.deepEqual(faults, []);
 } finally {

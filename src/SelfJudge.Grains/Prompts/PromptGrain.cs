@@ -88,7 +88,8 @@ public sealed partial class PromptGrain(PromptGrainOptions options, Serializer s
         (_wait, _latest) = (PromptWait.Judge, view);
         var compared = await Compare(request, sampled, cancellation);
         _wait = PromptWait.Trainer;
-        _latest = view with { Bracket = request.Feedback == FeedbackKind.Tournament ? compared.Bracket : null };
+        var played = request.Feedback == FeedbackKind.Tournament ? compared.Bracket : null;
+        _latest = view with { Bracket = played };
         if (request.Training is { } training)
         {
             var batch = new TripletBatch
@@ -106,6 +107,7 @@ public sealed partial class PromptGrain(PromptGrainOptions options, Serializer s
                 Rewarded = compared.Rewarded,
                 Inconsistent = compared.Inconsistent,
                 Figures = PromptFigures.Of(request.Turns[^1].Content, sampled.Completions, compared.Bracket),
+                Shown = request.Index < training.ShownPrompts ? new ShownPrompt(sampled.Completions, played) : null,
             };
             var handover = _unacknowledged[(training.Epoch, training.Step)] = new Handover(batch);
             var again = new GrainTimerCreationOptions(options.ResendAfter, options.ResendAfter) { Interleave = true, KeepAlive = true };

@@ -135,7 +135,7 @@ internal sealed class RunEvaluation(string runId, RunRequest request, Recipe rec
         };
         if (_answers.Count > 0)
             AtomicFolder.WriteFile(folder.Answers, string.Concat(_answers.Select(a => a.ToJson() + "\n")));
-        AtomicFolder.WriteFile(folder.Report, HtmlReport.Render(result, metrics));
+        AtomicFolder.WriteFile(folder.Report, await HtmlReport.Render(result, metrics, [.. BracketLog.Read(folder)]));
         AtomicFolder.WriteFile(folder.Result, result.ToJson());
     }
 

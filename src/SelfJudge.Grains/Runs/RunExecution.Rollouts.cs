@@ -4,6 +4,7 @@ using SelfJudge.Preferences.Data;
 using SelfJudge.Preferences.Methods;
 using SelfJudge.Preferences.Randomness;
 using SelfJudge.Preferences.Sampling;
+using SelfJudge.Runs.Logs;
 
 namespace SelfJudge.Grains.Runs;
 
@@ -79,7 +80,8 @@ internal sealed partial class RunExecution
     {
         var seed = Seeds.Derive(Seeds.Derive(recipe.Seed, $"{stage.Name}/rollout"), step);
         var training = new TripletRequest(runId, stage.Name, opening.Epoch, step, stage.Triplets, version,
-            stage.Spec.IsOnPolicy ? stage.MaxStaleness : null, recipe.Judge.RequireAgreement);
+            stage.Spec.IsOnPolicy ? stage.MaxStaleness : null, recipe.Judge.RequireAgreement)
+        { ShownPrompts = BracketLog.PromptsOf(stage, step) };
         var shards = new Shards(recipe.Rollout.Shards, stage.Prompts);
         return FirstFailure.OrAll(Enumerable.Range(0, shards.Count).Select(PlayShard));
 

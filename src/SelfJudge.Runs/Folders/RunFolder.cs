@@ -27,6 +27,8 @@ public sealed record RunFolder(string Path)
     public string Triplets => In("triplets.parquet");
     /// <summary>Every response that was rewarded by itself, with its reward.</summary>
     public string Samples => In("samples.jsonl");
+    /// <summary>Some prompts of each stage with all their samples and their bracket.</summary>
+    public string Brackets => In("brackets.jsonl");
     public string Stages => In("stages");
     public string StageResults => In("stages.json");
     /// <summary>Every answer of the evaluation.</summary>

@@ -1,6 +1,5 @@
 using System.Text.Json;
 using SelfJudge.Abstractions;
-using SelfJudge.Modeling.Files;
 using SelfJudge.Runs.Folders;
 
 namespace SelfJudge.Runs.Logs;
@@ -50,36 +49,18 @@ public sealed class SampleLog : IDisposable
     };
 
     private readonly RunFolder _folder;
-    private readonly StreamWriter? _writer;
+    private readonly StepJournal<SampleRow> _journal;
 
-    /// <param name="isWritten">Whether rows are to come. The file is then opened now: a trainer that loses the run later writes into the
-    /// one that the next has replaced.</param>
-    public SampleLog(RunFolder folder, long lastRunStep, bool isWritten)
-    {
-        _folder = folder;
-        if (isWritten || File.Exists(folder.Samples))
-            AtomicFolder.WriteFile(folder.Samples,
-                string.Concat(ReadAll().Where(r => r.RunStep <= lastRunStep).Select(r => JsonSerializer.Serialize(r, Json) + "\n")));
-        if (isWritten)
-            _writer = new StreamWriter(folder.Samples, append: true);
-    }
+    /// <param name="isWritten">Whether rows are to come.</param>
+    public SampleLog(RunFolder folder, long lastRunStep, bool isWritten) =>
+        (_folder, _journal) = (folder, new StepJournal<SampleRow>(folder.Samples, Json, r => r.RunStep <= lastRunStep, isWritten));
 
     /// <summary>Logs rows, which are on disk when the call returns.</summary>
-    public void Write(IReadOnlyList<SampleRow> rows)
-    {
-        if (rows.Count == 0)
-            return;
-        foreach (var row in rows)
-            _writer!.WriteLine(JsonSerializer.Serialize(row, Json));
-        _writer!.Flush();
-        ((FileStream)_writer.BaseStream).Flush(flushToDisk: true);
-    }
+    public void Write(IReadOnlyList<SampleRow> rows) => _journal.Write(rows);
 
     /// <summary>What a stage has gathered, in the order of its steps, prompts and samples.</summary>
-    public IEnumerable<SampleRow> Read(string stage) => ReadAll().Where(r => r.Stage == stage);
+    public IEnumerable<SampleRow> Read(string stage) =>
+        JsonLines.ReadLog(_folder.Samples, line => JsonLines.Deserialize<SampleRow>(line, Json)).Where(r => r.Stage == stage);
 
-    public void Dispose() => _writer?.Dispose();
-
-    // Its last line may be cut short by a crash: that step was not finished.
-    private IEnumerable<SampleRow> ReadAll() => JsonLines.ReadLog(_folder.Samples, line => JsonLines.Deserialize<SampleRow>(line, Json));
+    public void Dispose() => _journal.Dispose();
 }

@@ -19,6 +19,11 @@ public static class ReportStyle
         pre { background: var(--panel); border: 1px solid var(--line); border-radius: 6px; padding: .8rem; font-size: .8rem; white-space: pre-wrap; overflow-wrap: anywhere; }
         body { overflow-wrap: break-word; } .headline { font-size: 1.1rem; } .alarm { color: var(--alarm); font-weight: 600; } .scroll { overflow-x: auto; }
         @media screen { figure.wide svg { min-width: 720px; } } @media print { figure, .example { break-inside: avoid; } }
-        .example { margin-bottom: 1.2rem; } .example b { display: block; margin-bottom: .2rem; }
+        .example { margin-bottom: 1.2rem; } .example b { display: block; margin-bottom: .2rem; } .example td.soft { width: 25%; }
+        .said { white-space: pre-wrap; overflow-wrap: anywhere; }
+        .line { display: block; white-space: nowrap; overflow: hidden; text-overflow: ellipsis; }
+        .card { background: var(--panel); border: 1px solid var(--line); border-radius: 6px; padding: .6rem .8rem; margin: .6rem 0; }
+        .matches { white-space: nowrap; } .stored { margin-left: 1rem; }
+        summary { cursor: pointer; padding: .2rem 0; } summary.line { display: list-item; }
         """;
 }

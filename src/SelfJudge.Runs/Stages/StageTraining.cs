@@ -30,11 +30,13 @@ internal sealed partial class StageTraining : IAsyncDisposable
     private readonly MetricsLog _metrics;
     private readonly TripletLog _triplets;
     private readonly SampleLog _samples;
+    private readonly BracketLog _brackets;
     private readonly RunFolder _folder;
     private readonly string? _startedFrom;
     private readonly long _stepsBefore;
     private List<TripletRow> _played = []; // since the last checkpoint
     private List<SampleRow> _rewarded = []; // likewise
+    private List<BracketRow> _shown = []; // likewise
     private TrainingSnapshot? _snapshot; // the last one, for its arrays
     private (int Step, Task<StepMaterial>? Material) _ahead; // what the next step on data learns from
     private RestImprovement? _improvement;
@@ -57,6 +59,7 @@ internal sealed partial class StageTraining : IAsyncDisposable
         _best = _metrics.Earlier.Aggregate((MetricsRow?)null, Better);
         _triplets = new TripletLog(folder, RunStep);
         _samples = new SampleLog(folder, RunStep, stage.Spec.LeavesRewards);
+        _brackets = new BracketLog(folder, RunStep, stage.Spec.IsRollout);
     }
 
     public Recipe Recipe { get; }
@@ -239,6 +242,7 @@ internal sealed partial class StageTraining : IAsyncDisposable
         {
             _triplets.Dispose();
             _samples.Dispose();
+            _brackets.Dispose();
             await _training.DisposeAsync();
         }
     }
@@ -267,6 +271,8 @@ internal sealed partial class StageTraining : IAsyncDisposable
         Alarm ??= JudgeAlarm.First(Stage, _recent = [.. _recent.TakeLast(JudgeAlarm.MostSteps - 1), row]);
         _played.AddRange(trained.SelectMany(b => TripletRow.Of(RunStep, b, _data.PromptOf(Stage, b.Step, b.PromptIndex))));
         _rewarded.AddRange(sampled.SelectMany(b => b.Rewarded.Select(r => SampleRow.Of(RunStep, b, r))));
+        _shown.AddRange(sampled.Where(b => b.Shown is not null)
+            .Select(b => BracketRow.Of(RunStep, b.Stage, b.Step, b.PromptIndex, _data.PromptOf(Stage, b.Step, b.PromptIndex), b.Shown!)));
         var isDue = Recipe.CheckpointMinutes > 0 && _host.Time.GetElapsedTime(_checkpointed).TotalMinutes >= Recipe.CheckpointMinutes;
         if (isDue || Progress.Step % Stage.CheckpointEvery == 0 || IsDone || Progress.Step == SelectedStep)
         {
@@ -275,11 +281,12 @@ internal sealed partial class StageTraining : IAsyncDisposable
             var snapshot = _snapshot = await _training.SnapshotAsync(_snapshot);
             var state = new CheckpointState(RunStep, Stage.Name, Progress.Step, Epoch, _host.Workers, Progress.ToCounters())
             { StartedFrom = _startedFrom };
-            var (played, rewarded, selected) = (_played, _rewarded, _stepsBefore + SelectedStep);
-            (_played, _rewarded) = ([], []);
+            var (played, rewarded, shown, selected) = (_played, _rewarded, _shown, _stepsBefore + SelectedStep);
+            (_played, _rewarded, _shown) = ([], [], []);
             Durable = Task.Run(() =>
             {
                 _samples.Write(rewarded);
+                _brackets.Write(shown);
                 // The journal is never behind a checkpoint; what is ahead of it, a resumed run drops.
                 _triplets.Write(played);
                 _checkpoints.Write(state, snapshot, selected);

@@ -21,7 +21,7 @@ public sealed class ExerciseTests
         Assert.Equal([1, 2, 3], exercises.Select(e => e.Question.Instructions.Count).Distinct().Order());
         Assert.All(exercises, e => Assert.DoesNotContain(false, e.Question.Check(e.Chosen).Strict));
         Assert.All(exercises, e => Assert.True(e.Question.Check(e.Rejected).Strict.Contains(false) || InstructionScore.Loops(e.Rejected)));
-        Assert.Equal(["other:exclamations", "other:signature"], Maker(ExerciseSplit.Test).Make(30, 1, ofUnseenKinds: true)
+        Assert.Equal(["other:exclamations", "other:signature"], Maker(ExerciseSplit.Test).Make(30, 1, ExerciseKinds.Unseen)
             .SelectMany(e => e.Question.Instructions).Select(i => i.Kind).Except(kinds).Order());
     }
 
@@ -36,8 +36,17 @@ public sealed class ExerciseTests
     }
 
     [Fact]
-    public void A_draft_loses_markup_repetitions_and_its_unfinished_end() => Assert.Equal(["Tea is a drink.", "It is often hot!"],
-        Prose.Clean("1. **Tea** is a drink.\n2. It is often hot!\n3. It is often hot!\nAnd then we"));
+    public void A_draft_loses_markup_repetitions_and_its_unfinished_end() => Assert.Equal("Tea is a drink.\nIt is often hot!",
+        Prose.Clean("Here is a list:\n\n1. **Tea** is a drink.\n2. It is often hot!\n3. It is often hot!\nAnd then we"));
+
+    [Fact]
+    public void A_wording_is_one_of_its_choices_and_keeps_brackets_that_offer_none() => Assert.Equal(
+        ["Add [x] now.", "Add [x].", "Use [x] now.", "Use [x]."], Enumerable.Range(0, 50)
+            .Select(seed => Wording.Draw("[Add|Use] [x][ now|].", new((ulong)seed))).Distinct().Order(StringComparer.Ordinal));
+
+    [Fact]
+    public void No_pattern_is_left_in_a_prompt() =>
+        Assert.All(Maker(ExerciseSplit.Test).Make(2000, 1), e => Assert.DoesNotMatch("[|@]", e.Question.Prompt));
 
     [Fact]
     public void Answers_without_sentences_are_refused() =>

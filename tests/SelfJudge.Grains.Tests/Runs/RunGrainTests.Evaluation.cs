@@ -54,7 +54,7 @@ public sealed partial class RunGrainTests
         Assert.Equal((1.0, 0.8), (result.EvaluationJudge.SwapConsistency!.Value, Math.Round(result.EvaluationJudge.JudgeMass!.Value, 12)));
         Assert.Equal([1.0, 1.0], result.Judges.Select(j => j.Accuracy));
         Assert.All(result.Examples.SelectMany(e => e.Answers), a => Assert.Null(a.Gold));
-        Assert.Contains("judged by JSFT, the model&#39;s own judge; not independent",
+        Assert.Contains("judged by JSFT, the model&#x27;s own judge; not independent",
             File.ReadAllText(new RunFolder(_folder.In("run")).Report));
     }
 
@@ -91,8 +91,8 @@ public sealed partial class RunGrainTests
         Assert.All(result.SampledTriplets, t =>
             Assert.True(t.Chosen.Length > 0 && t.Chosen != t.Rejected && t.ChosenScore > t.RejectedScore && t.OrdersAgree));
         var report = File.ReadAllText(new RunFolder(_folder.In("run")).Report);
-        Assert.Contains("Answers to 100 held-out prompts, judged by JSFT, the model&#39;s own judge; not independent. Win rate against "
-            + "the model that the run starts from, ties as half", report);
+        Assert.Contains("Answers to 100 held-out prompts, judged by JSFT, the model&#x27;s own judge; not independent.", report);
+        Assert.Contains("Win rate against the model that the run starts from, ties as half", report);
         Assert.Contains("<h2>Sampled triplets</h2>", report);
     }
 

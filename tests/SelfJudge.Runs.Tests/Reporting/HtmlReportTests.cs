@@ -34,7 +34,7 @@ public sealed class HtmlReportTests
     [Fact]
     public void Every_section_of_a_full_result_is_there()
     {
-        var html = HtmlReport.Render(Result("which bird ?"), Metrics());
+        var html = Render(Result("which bird ?"), Metrics());
         Assert.Equal(["Policies", "Judges", "Learning", "Health", "Self-rejection by tournament", "Sampled triplets",
             "Answers side by side", "Stages", "Settings"], Regex.Matches(html, "<h2>(.*?)</h2>").Select(m => m.Groups[1].Value));
         foreach (var chart in new[] { "Loss on responses", "Judge accuracy on held-out pairs", "Preference loss", "Reward margin",
@@ -45,14 +45,14 @@ public sealed class HtmlReportTests
         Assert.Contains("Self-Judge learned from JSFT. Before its first step that was measured on 200 held-out pairs, in 0.5 s: accuracy "
             + "0.520 (95 % 0.451–0.588), swap consistency 0.040, position bias +0.440, ties 0.020. <b>Warning: it knows nothing.</b>",
             html);
-        Assert.Contains("<td>Self-Judge<td class=text>identical samples<td>0.500<td class=text>at most 0.333<td "
-            + "class=text><b>suspicious</b></tr>", html);
-        Assert.Contains("<td>Self-Judge<td class=text>margin<td>0.100<td class=text>above 0<td class=text>healthy</tr>", html);
-        Assert.Contains("Self-Judge, step 4: chosen<td class=text>which bird ?<td>0.70 ≠</tr><tr><td class=soft>rejected<td "
-            + "class=text>which bird ?<td>0.20</tr>", html);
+        Assert.Contains("<td>Self-Judge<td class=\"text\">identical samples<td>0.500<td class=\"text\">at most 0.333<td "
+            + "class=\"text alarm\">suspicious</tr>", html);
+        Assert.Contains("<td>Self-Judge<td class=\"text\">margin<td>0.100<td class=\"text\">above 0<td class=\"text \">healthy</tr>", html);
+        Assert.Contains("Self-Judge, step 4: chosen<td class=\"text\">which bird ?<td>0.70 ≠</tr><tr><td class=\"soft\">rejected"
+            + "<td class=\"text\">which bird ?<td>0.20</tr>", html);
         Assert.Contains("Triplets: 1,200 made, 1,100 trained on, 60 refused as stale, 40 matches between identical samples skipped, 7 "
             + "duplicates dropped.", html);
-        Assert.Contains("<td>which bird ?<td class=text>gpu-1<td class=text>gpu-1, which bird ?</tr>", html);
+        Assert.Contains("<td>which bird ?<td class=\"text\">gpu-1<td class=\"text\">gpu-1, which bird ?</tr>", html);
         Assert.Contains("The tournament of “which bird ?” among 4 samples of Self-Judge", html);
         Assert.EndsWith("</body></html>", html);
     }
@@ -60,7 +60,7 @@ public sealed class HtmlReportTests
     [Fact]
     public void The_page_needs_nothing_but_itself()
     {
-        var html = HtmlReport.Render(Result("which bird ?"), Metrics());
+        var html = Render(Result("which bird ?"), Metrics());
         Assert.DoesNotMatch("https?://", html);
         Assert.DoesNotMatch("<(script|link|img|iframe|object|embed)\\b", html);
         Assert.DoesNotMatch("@import|url\\(", html);
@@ -69,7 +69,7 @@ public sealed class HtmlReportTests
     [Fact]
     public void Text_of_users_and_models_is_inert_wherever_it_stands()
     {
-        var html = HtmlReport.Render(Result(Evil), [.. Metrics().Select(m => m with { Stage = m.Stage == "SFT" ? m.Stage : Evil })]);
+        var html = Render(Result(Evil), [.. Metrics().Select(m => m with { Stage = m.Stage == "SFT" ? m.Stage : Evil })]);
         Assert.DoesNotContain("<script", html);
         Assert.DoesNotContain("alert(\"1\")", html);
         Assert.Contains("&lt;script&gt;alert(&quot;1&quot;)&lt;/script&gt;", html);
@@ -89,6 +89,37 @@ public sealed class HtmlReportTests
             Regex.Count(hostile, Regex.Escape("&quot;&#39;&gt;&lt;img src=x onerror=alert(1)&gt;]]&gt;&lt;script&gt;&amp;|`")));
         Assert.DoesNotContain("<script", hostile, StringComparison.Ordinal);
         Assert.DoesNotContain("<img", hostile, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_stored_prompt_shows_its_samples_and_both_orders_of_every_match()
+    {
+        var html = Render(Result("x"), Metrics(), Stored("which bird ?", "a wren"));
+        Assert.Contains("<summary>Self-Judge: 1 prompts with 4 samples</summary>", html);
+        Assert.Contains("<td>0.900 / 0.100<td>0.100 / 0.900<td>0<td>", html);
+        Assert.Contains("Sample 3 · policy version 6 · seed 103</div><div class=\"said\">a wren</div>", html);
+    }
+
+    [Fact]
+    public async Task Long_samples_are_thinned_out_until_the_file_has_five_megabytes()
+    {
+        BracketRow[] prompts = [.. Enumerable.Range(0, 1000).Select(i => Stored($"prompt {i}", new string('ж', 3000)))];
+        var html = await HtmlReport.Render(Result("x"), Metrics(), prompts);
+        Assert.InRange(System.Text.Encoding.UTF8.GetByteCount(html), 2_000_000, 5_000_000);
+        Assert.Contains("prompt 0<", html);
+        Assert.Contains("prompt 980<", html);
+    }
+
+    private static BracketRow Stored(string prompt, string sample) =>
+        new(7, "Self-Judge", 7, 0, [new() { Role = "user", Content = prompt }],
+            [.. Enumerable.Range(0, 4).Select(i => new ShownSample(sample, (ulong)(100 + i), 6))], Bracket(prompt).Bracket);
+
+    // Without what a browser makes nothing of: the layout of the source, the ends of cells, and entities of harmless characters.
+    private static string Render(RunResult result, IReadOnlyList<MetricsRow> metrics, params BracketRow[] prompts)
+    {
+        var html = Regex.Replace(HtmlReport.Render(result, metrics, prompts).GetAwaiter().GetResult(), @"</?span>|</t[dh]>", "");
+        return Regex.Replace(html, @"\s+", " ").Replace("> <", "><").Replace(" <t", "<t").Replace(" </tr", "</tr").Replace("&#x2B;", "+")
+            .Replace("&#x27;", "&#39;");
     }
 
     private static IEnumerable<string> Elements(string html) => Regex.Matches(html, "<[^<>\\s]+").Select(m => m.Value);
@@ -130,9 +161,10 @@ public sealed class HtmlReportTests
                 Evaluation = new EvaluationRecipe { Baseline = $"{text}1" },
             }),
         };
-        var page = HtmlReport.Render(result,
+        var page = Render(result,
             [.. from stage in new[] { 1, 2 } from step
-            in Enumerable.Range(1, 4) select new MetricsRow(step, $"{text}{stage}", step, Figures)]);
+            in Enumerable.Range(1, 4) select new MetricsRow(step, $"{text}{stage}", step, Figures)], Stored(text,
+                text) with { Stage = text });
         // YAML has spellings of its own for a text.
         return page[..page.IndexOf("<pre>", StringComparison.Ordinal)];
     }
@@ -150,7 +182,7 @@ public sealed class HtmlReportTests
     [Fact]
     public void A_result_without_an_oracle_shows_the_judge_by_its_verdicts_in_training()
     {
-        var html = HtmlReport.Render(Result("which bird ?") with
+        var html = Render(Result("which bird ?") with
         {
             Policies = [],
             Judges = [],
@@ -169,7 +201,7 @@ public sealed class HtmlReportTests
     public void Without_an_oracle_the_judge_is_named_and_no_gold_is_shown()
     {
         var full = Result("which bird ?");
-        var html = HtmlReport.Render(full with
+        var html = Render(full with
         {
             EvaluationJudge = new EvaluationJudgeResult
             {
@@ -201,20 +233,20 @@ public sealed class HtmlReportTests
     [Fact]
     public void How_well_a_judge_chooses_is_a_row_for_each_tournament()
     {
-        var html = HtmlReport.Render(Result("x") with
+        var html = Render(Result("x") with
         {
             SelfRejection = [new SelfRejectionPoint("x", 1, 0.8, 9, 0),
                 new SelfRejectionPoint("x", 4, 0.9, 9, 0) { Recovery = 0.4321, TieRate = 0.25 }],
         }, Metrics());
         Assert.Contains("<th>recovery<th>rank correlation<th>ties</tr><tr><td>x<td>4<td>43.2 %<td><td>0.250</tr></table>", html);
-        Assert.DoesNotContain("<th>recovery", HtmlReport.Render(Result("x"), Metrics()));
+        Assert.DoesNotContain("<th>recovery", Render(Result("x"), Metrics()));
     }
 
     [Fact]
     public void Without_figures_there_is_a_page_all_the_same() =>
         Assert.Equal(["Stages", "Settings"],
             Regex.Matches(
-            HtmlReport.Render(Result("x") with
+            Render(Result("x") with
             {
                 Policies = [],
                 Judges = [],

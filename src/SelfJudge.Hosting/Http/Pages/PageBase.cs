@@ -43,6 +43,9 @@ public abstract class PageBase : ComponentBase
 /// <summary>What all pages have around their content.</summary>
 public sealed partial class PageFrame;
 
+/// <summary>The buttons that prune and delete a run.</summary>
+public sealed partial class RemovalButtons;
+
 /// <summary>All runs.</summary>
 public sealed partial class RunListPage;
 

@@ -1,11 +1,9 @@
 using System.Runtime.CompilerServices;
-using Microsoft.AspNetCore.Components;
-using Microsoft.AspNetCore.Components.Web;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.WebUtilities;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
-using Microsoft.Extensions.Logging.Abstractions;
+using SelfJudge.Runs.Reporting;
 
 namespace SelfJudge.Hosting;
 
@@ -35,12 +33,7 @@ internal sealed class PageRenderer(IServiceProvider services)
         return request.Headers.Accept != Events ? Results.Text(await Render(), "text/html; charset=utf-8")
             : Results.ServerSentEvents(Follow(request.Path + request.QueryString, Render, request.HttpContext.RequestAborted));
 
-        async Task<string> Render()
-        {
-            await using var renderer = new HtmlRenderer(services, NullLoggerFactory.Instance);
-            return await renderer.Dispatcher.InvokeAsync(async () =>
-                (await renderer.RenderComponentAsync<TPage>(ParameterView.FromDictionary(parameters))).ToHtmlString());
-        }
+        Task<string> Render() => HtmlReport.Render<TPage>(services, parameters);
     }
 
     private async IAsyncEnumerable<string> Follow(string address, Func<Task<string>> render,

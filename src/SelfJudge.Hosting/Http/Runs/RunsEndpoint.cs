@@ -35,6 +35,8 @@ internal static partial class RunsEndpoint
             Results.Json(MetricsLog.Read((await runs.Find(run)).Folder.Metrics).ToList(), Json));
         looking.MapGet("{run}/brackets", async (string run, RunCatalog runs) => Results.Json((await runs.Latest(await runs.Find(run)))
             .Select(p => new { p.Step, p.Index, p.Turns, p.Completions, p.Bracket?.Standing, p.Bracket?.Matches }), Json));
+        looking.MapGet("{run}/stored-brackets", async (string run, RunCatalog runs) =>
+            Results.Json(BracketLog.Read((await runs.Find(run)).Folder).ToList(), BracketLog.Json));
         looking.MapGet("{run}/triplets", async (string run, string? q, int? page, RunCatalog runs) =>
             await SampleSearch.Triplets((await runs.Find(run)).Folder, q ?? "", page ?? 0));
 

@@ -14,6 +14,7 @@ internal sealed unsafe class PackedMatrix : IPreparedMatrix
     public const int PanelColumns = 3 * RegisterTile.Strip;
 
     private const int LineWords = 64 / sizeof(uint); // of a cache line
+    private const int RowsAhead = 24;
 
     private uint* _memory;
 
@@ -91,6 +92,14 @@ internal sealed unsafe class PackedMatrix : IPreparedMatrix
         var step = matrix.IsNarrow ? 2 : 1;
         for (var i = 0; i < matrix.Rows; i += step, panel += PanelColumns)
         {
+            // The rows lie too far apart for the processor to foresee them. Products in float32 prefetch while they multiply.
+            if (matrix.IsNarrow)
+                for (var row = i + RowsAhead; row < i + RowsAhead + 2; row++)
+                {
+                    Simd.Prefetch(matrix.Address(row, 0));
+                    Simd.Prefetch(matrix.Address(row, PanelColumns - 1));
+                    Simd.Prefetch(matrix.Address(row, 2 * PanelColumns - 1));
+                }
             var j = 0;
             if (!matrix.IsNarrow)
                 for (; j <= matrix.Columns - Simd.Lanes; j += Simd.Lanes)
