@@ -3,7 +3,7 @@ using SelfJudge.Grains.Runs;
 
 namespace SelfJudge.Grains.Clusters;
 
-/// <summary>Asks the runs that are on any silo how they are.</summary>
+/// <summary>Asks every run in the cluster for its status.</summary>
 [GrainType("cluster")]
 public sealed class ClusterGrain : Grain, IClusterGrain
 {
@@ -11,11 +11,11 @@ public sealed class ClusterGrain : Grain, IClusterGrain
     {
         var kind = GrainFactory.GetGrain<IRunGrain>("any").GetGrainId().Type;
         var alive = await GrainFactory.GetGrain<IManagementGrain>(0).GetActiveGrains(kind);
-        // A run whose silo has just died is on none, until it is asked for.
+        // A run whose silo has just died has no activation until someone calls it.
         var runs = alive.Select(run => $"{run.Key}").Union(await GrainFactory.GetGrain<IRunningRunsGrain>(0).List())
             .Order(StringComparer.Ordinal);
         var known = await Task.WhenAll(runs.Select(run => GrainFactory.GetGrain<IRunGrain>(run).GetStatus()));
-        // Who asks for a run that never was makes a grain too.
+        // A call to a run that never existed activates a grain too.
         return [.. known.Where(r => r.Folder.Length > 0)];
     }
 }

@@ -1,19 +1,19 @@
 namespace SelfJudge.Grains.Placement;
 
-/// <summary>Hears of model hosts. It is the grain that knows them, of key 0.</summary>
+/// <summary>Receives the heartbeats of model hosts. The grain that lists the hosts implements it, under key 0.</summary>
 [Alias("sj.IHostBeatsGrain")]
 public interface IHostBeatsGrain : IGrainWithIntegerKey
 {
-    /// <summary>A host is there, and how it is.</summary>
+    /// <summary>Reports that a host is alive, and its state.</summary>
     [Alias("Hear"), ResponseTimeout("00:00:05")]
     Task Hear(HostBeat beat);
 }
 
 /// <summary>A model host's sign of life, which its silo sends every second.</summary>
-/// <param name="IsInDoubt">Whether its device has had work for some time and has not got on with it.</param>
-/// <param name="Hangs">Whether it is not to be expected to go on.</param>
-/// <param name="SinceLastBatch">Null before the first.</param>
-/// <param name="Versions">Of its models in training, by run and stage.</param>
+/// <param name="IsInDoubt">Whether its device has had work for some time without making progress.</param>
+/// <param name="Hangs">Whether its device is not expected to make progress again.</param>
+/// <param name="SinceLastBatch">Null before the first batch.</param>
+/// <param name="Versions">The versions of its models in training, by run and stage.</param>
 [GenerateSerializer, Immutable, Alias("sj.HostBeat")]
 public sealed record HostBeat(
     [property: Id(0)] string Host,

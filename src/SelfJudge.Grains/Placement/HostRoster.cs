@@ -3,22 +3,23 @@ using SelfJudge.Abstractions;
 
 namespace SelfJudge.Grains.Placement;
 
-/// <summary>What has been seen and heard of the cluster's model hosts, and what that says of them. It is never changed, but another takes
-/// its place, so that any thread may read it.</summary>
+/// <summary>
+/// Holds the membership and heartbeats of the cluster's model hosts, and derives their states. It is immutable, so any thread may read it.
+/// </summary>
 internal sealed record HostRoster
 {
-    /// <summary>Silent for so long, a host is in doubt, or taken for dead.</summary>
+    /// <summary>After these times without a heartbeat, a host counts as suspect or as dead.</summary>
     public static readonly TimeSpan SuspectAfter = TimeSpan.FromSeconds(3), DeadAfter = TimeSpan.FromSeconds(8);
 
     private ImmutableSortedDictionary<string, Seen> Hosts { get; init; } = ImmutableSortedDictionary.Create<string, Seen>(
         StringComparer.Ordinal);
 
-    /// <summary>Takes note of the silos with a model host that the cluster knows of: those that are there, and those that ended.</summary>
+    /// <summary>Records the cluster's silos that have a model host, both the living and the ended ones.</summary>
     public HostRoster See(IEnumerable<(string Host, SiloAddress Silo, bool IsThere)> members) => this with
     {
         Hosts = Hosts.Clear().AddRange(members.GroupBy(m => m.Host, (host, silos) =>
         {
-            // Where a host has come back before its old silo was missed, the later one counts.
+            // If a host came back before the cluster noticed the death of its old silo, the later silo counts.
             var all = silos.OrderBy(m => m.IsThere).ThenBy(m => m.Silo.Generation).ToList();
             var (_, silo, isThere) = all[^1];
             var seen = Hosts.TryGetValue(host, out var before) && before.Silo.Equals(silo) ? before : new Seen(silo);
@@ -26,7 +27,7 @@ internal sealed record HostRoster
         }))
     };
 
-    /// <summary>Takes note of a host's sign of life. Of a silo that is no member it says nothing.</summary>
+    /// <summary>Records a host's heartbeat. It ignores heartbeats from silos that are not members.</summary>
     public HostRoster Hear(HostBeat beat, DateTimeOffset now)
     {
         if (!Hosts.TryGetValue(beat.Host, out var seen) || !seen.Silo.Equals(beat.Silo))
@@ -38,7 +39,7 @@ internal sealed record HostRoster
         };
     }
 
-    /// <summary>How each host is, in the order of their names.</summary>
+    /// <summary>The state of each host, ordered by name.</summary>
     public IReadOnlyList<ModelHostStatus> At(DateTimeOffset now)
     {
         var newest = Hosts.Values.Where(h => h.IsThere).SelectMany(h => h.Versions).GroupBy(v => v.Key)
@@ -57,12 +58,12 @@ internal sealed record HostRoster
 
     private static ModelHostState StateOf(Seen host, Dictionary<string, long> newest, DateTimeOffset now)
     {
-        // One that has never been heard is judged by its silo alone.
+        // A host that has never sent a heartbeat is judged by its silo alone.
         var silence = host.Beat is null ? TimeSpan.Zero : now - host.Heard;
         return !host.IsThere || host.Beat is { Hangs: true } || silence >= DeadAfter ? ModelHostState.Dead
             : host.Beat is { IsInDoubt: true } || silence >= SuspectAfter ? ModelHostState.Suspect
             : host.HasReturned && host.Beat is null ? ModelHostState.Restarting
-            // Of hosts that keep up, some are heard of a little later than others.
+            // Hosts that keep up report a new version at slightly different times, so allow a delay.
             : now - host.Advanced >= SuspectAfter && host.Versions.Any(v => v.Value < newest[v.Key]) ? ModelHostState.Stale
             : ModelHostState.Healthy;
     }
@@ -76,7 +77,7 @@ internal sealed record HostRoster
         public HostBeat? Beat { get; init; }
         public DateTimeOffset Heard { get; init; }
 
-        /// <summary>When its versions changed last.</summary>
+        /// <summary>When its versions last changed.</summary>
         public DateTimeOffset Advanced { get; init; }
         public IReadOnlyDictionary<string, long> Versions => Beat?.Versions ?? ImmutableDictionary<string, long>.Empty;
     }

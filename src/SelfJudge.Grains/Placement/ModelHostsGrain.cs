@@ -4,7 +4,7 @@ using SelfJudge.Runs.Logs;
 
 namespace SelfJudge.Grains.Placement;
 
-/// <summary>Reads the model hosts off the names of the silos, and hears of each from its silo how it is.</summary>
+/// <summary>Finds the model hosts in the names of the silos, and receives each host's state from its silo.</summary>
 [GrainType("model-hosts")]
 public sealed class ModelHostsGrain(IClusterMembershipService membership, TimeProvider time)
     : Grain, IModelHostsGrain, IHostBeatsGrain, IDisposable
@@ -14,7 +14,7 @@ public sealed class ModelHostsGrain(IClusterMembershipService membership, TimePr
 
     public override Task OnActivateAsync(CancellationToken cancellationToken)
     {
-        // On the silo where this grain is, so that each host is counted once.
+        // Only this grain's silo reports the gauge, so each host is counted once.
         _meter.CreateObservableGauge("model_host/state", () => _roster.At(time.GetUtcNow()).Select(h =>
             new Measurement<int>(1, KeyValuePair.Create<string, object?>("host", h.Name),
                 KeyValuePair.Create<string, object?>("state", $"{h.State}".ToLowerInvariant()))),
@@ -41,7 +41,7 @@ public sealed class ModelHostsGrain(IClusterMembershipService membership, TimePr
         return Task.CompletedTask;
     }
 
-    // What is known of a silo goes with it, but for its name.
+    // The name is the only thing that the cluster still knows of a silo that has ended.
     private void Look() => _roster = _roster.See(
         from member in membership.CurrentSnapshot.Members.Values
         let host = ModelHostSilo.HostOf(member.Name)

@@ -5,17 +5,17 @@ using Orleans.Runtime.Placement;
 namespace SelfJudge.Grains.Placement;
 
 /// <summary>
-/// The names of silos that have a model host. They say so because every silo reads the names of all from the membership table; Orleans'
-/// metadata are asked of each silo once, and one that cannot answer just then stays unknown for minutes, or for good.
+/// Names the silos that have a model host. The name carries this fact because every silo reads all names from the membership table. Orleans
+/// asks each silo for its metadata only once, so a silo that cannot answer at that moment stays unknown for minutes or forever.
 /// </summary>
 public static class ModelHostSilo
 {
     private const string NamePrefix = "model host ";
 
-    /// <summary>What a silo is called that has a model host.</summary>
+    /// <summary>The name of the silo that has this model host.</summary>
     public static string NameOf(string host) => NamePrefix + host;
 
-    /// <summary>The model host of a silo by the silo's name; null where it has none.</summary>
+    /// <summary>The model host in a silo's name; null if the silo has none.</summary>
     public static string? HostOf(string siloName) =>
         siloName.StartsWith(NamePrefix, StringComparison.Ordinal) ? siloName[NamePrefix.Length..] : null;
 }
@@ -24,7 +24,7 @@ public static class ModelHostSilo
 /// Places a grain where a model host is: on the silo whose host has the grain's key as its name if
 /// <paramref name="byKey"/> is set, else on any silo that has one.
 /// </summary>
-/// <param name="isNeeded">False where another silo will do as long as there is none.</param>
+/// <param name="isNeeded">If false, any silo will do while no silo has a model host.</param>
 [AttributeUsage(AttributeTargets.Class)]
 public sealed class OnModelHostAttribute(bool byKey = false, bool isNeeded = true)
     : PlacementFilterAttribute(new OnModelHostStrategy(byKey, isNeeded));

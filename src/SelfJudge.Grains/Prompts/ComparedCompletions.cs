@@ -4,9 +4,9 @@ using SelfJudge.Preferences.Tournaments;
 
 namespace SelfJudge.Grains.Prompts;
 
-/// <summary>What comparing a prompt's completions gave: preferences, or rewards.</summary>
+/// <summary>The result of comparing a prompt's completions: preferences or rewards.</summary>
 /// <param name="Identical">Comparisons of identical completions, which make no preference.</param>
-/// <param name="Verdicts">Of every pair that was judged.</param>
+/// <param name="Verdicts">The verdicts of all judged pairs.</param>
 /// <param name="Inconsistent">Comparisons that make no preference because their orders disagree.</param>
 internal sealed record ComparedCompletions(Bracket Bracket, IReadOnlyList<Triplet> Triplets, int Identical, IReadOnlyList<Verdict> Verdicts,
     IReadOnlyList<RewardedCompletion> Rewarded, int Inconsistent = 0)
@@ -15,8 +15,8 @@ internal sealed record ComparedCompletions(Bracket Bracket, IReadOnlyList<Triple
     /// alone.</summary>
     public IReadOnlyList<double>? Priors { get; init; }
 
-    /// <summary>The matches of a played bracket that a pattern makes preferences.</summary>
-    /// <param name="requireAgreement">Only where both orders agree.</param>
+    /// <summary>Turns the matches that a pattern selects from a played bracket into preferences.</summary>
+    /// <param name="requireAgreement">Keeps only the matches on which both orders agree.</param>
     public static ComparedCompletions Of(Bracket bracket, TripletPattern pattern, bool requireAgreement, SampleResponse sampled,
         string prompt)
     {
@@ -46,7 +46,7 @@ internal sealed record ComparedCompletions(Bracket Bracket, IReadOnlyList<Triple
     }
 
     /// <summary>The preference of statistical rejection sampling; none where the two are identical.</summary>
-    /// <param name="requireAgreement">Only where both orders agree.</param>
+    /// <param name="requireAgreement">Keeps the preference only if both orders agree.</param>
     public static ComparedCompletions Of(RejectionSelection selection, bool requireAgreement, SampleResponse sampled, string prompt)
     {
         Completion accepted = sampled.Completions[selection.Accepted], rejected = sampled.Completions[selection.Rejected];

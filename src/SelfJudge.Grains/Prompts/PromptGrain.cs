@@ -11,22 +11,22 @@ using SelfJudge.Runs.Stages;
 namespace SelfJudge.Grains.Prompts;
 
 /// <summary>
-/// One prompt in one round: it asks a policy replica for completions, has a tournament play their bracket, and in
-/// training streams the triplets to the trainer. It keeps them and sends them again until the trainer has acknowledged
-/// them: the stream is transport, not the only copy. A run that is resumed, or begun anew under the same path, asks in a later
-/// epoch of its trainer: what it asks for is played anew, by the same seeds, and what an earlier one asked for goes. In training one
-/// activation has the prompts of a place in the batch step after step, since to make and end one for each costs more than what it does;
-/// those of a step that is being written to disk wait here while the next one is played.
+/// Handles one prompt in one round. It asks a policy replica for completions, has a tournament play their bracket, and in training streams
+/// the triplets to the trainer. The stream may lose them, so the grain keeps them and resends them until the trainer acknowledges them. A
+/// run that is resumed, or restarted under the same path, calls with a later epoch: the grain then plays the prompt again with the same
+/// seeds and drops the triplets of earlier epochs. In training, one activation serves the same place in the batch step after step, because
+/// activating a grain for each prompt costs more than its work. It keeps the triplets of a step that is being written to disk while it
+/// plays the next step.
 /// </summary>
 [Reentrant, GrainType("prompt")]
 public sealed partial class PromptGrain(PromptGrainOptions options, Serializer serializer, ILogger<PromptGrain> logger)
     : Grain, IPromptGrain, IWatchedPromptGrain
 {
-    // A memory stream drops a message of more than 1 MiB with all that were read beside it, and delivers up to 128 in one call.
+    // A memory stream drops a message above 1 MiB together with all messages read beside it, and delivers up to 128 in one call.
     private const int MostStreamedBytes = 256 << 10;
 
     private readonly Dictionary<(long Epoch, int Step), Handover> _unacknowledged = [];
-    private ((long Epoch, int Step)? At, Task<PromptOutcome>? Outcome) _play; // in training at an epoch and a step
+    private ((long Epoch, int Step)? At, Task<PromptOutcome>? Outcome) _play; // At is set in training
     private PromptWait _wait;
     private PromptView? _latest;
 
@@ -37,7 +37,7 @@ public sealed partial class PromptGrain(PromptGrainOptions options, Serializer s
         if (_wait != PromptWait.Judge || _latest is not { } judged)
             return _latest;
         var playing = await GrainFactory.GetGrain<IWatchedTournamentGrain>(this.GetPrimaryKeyString()).GetPlaying();
-        // Meanwhile it may have gone on to other samples.
+        // The grain may have moved on to other samples during the call.
         return ReferenceEquals(judged, _latest) ? judged with { Bracket = playing } : _latest;
     }
 
@@ -66,7 +66,7 @@ public sealed partial class PromptGrain(PromptGrainOptions options, Serializer s
             }
             catch (OperationCanceledException) when (!isOwn && !cancellation.IsCancellationRequested)
             {
-                // Whoever asked first has given up; who asks now has not.
+                // The first caller has cancelled, but this caller still wants the result.
             }
         }
     }
@@ -74,7 +74,7 @@ public sealed partial class PromptGrain(PromptGrainOptions options, Serializer s
     public Task Acknowledge(int step, long epoch)
     {
         Forget((epoch, step));
-        // Asked for this step again, it samples anew.
+        // If this step is requested again, the grain samples again.
         if (_play.At == (epoch, step))
             _play = default;
         return Task.CompletedTask;
@@ -151,7 +151,7 @@ public sealed partial class PromptGrain(PromptGrainOptions options, Serializer s
             Revision = request.Revision,
         }, cancellation);
 
-    // GRPO: all pairs in one request where they are known beforehand.
+    // GRPO: if the pairs are known beforehand, one request judges them all.
     private async Task<ComparedCompletions> ShareWins(PromptRequest request, SampleResponse sampled, CancellationToken cancellation)
     {
         var priors = await Priors(request, sampled, cancellation);
@@ -169,7 +169,7 @@ public sealed partial class PromptGrain(PromptGrainOptions options, Serializer s
         }
     }
 
-    // What was sampled has its log-probabilities with it; those under another model are asked for, by the ids as sampled.
+    // Samples carry their own log-probabilities. For another model's, ask the replica with the sampled ids.
     private async Task<IReadOnlyList<double>?> Priors(PromptRequest request, SampleResponse sampled, CancellationToken cancellation)
     {
         if (request.Prior is not { } prior)
@@ -183,7 +183,7 @@ public sealed partial class PromptGrain(PromptGrainOptions options, Serializer s
         return [.. logProbs.Zip(completions, (p, c) => MatchPrior.Weigh(prior.Weight, prior.Per, p, c.Ids.Length))];
     }
 
-    // RSO: one of the samples, drawn at random, is what the judge compares all others with.
+    // RSO: the judge compares all other samples with one that is drawn at random.
     private async Task<ComparedCompletions> Accept(PromptRequest request, SampleResponse sampled, CancellationToken cancellation)
     {
         var texts = sampled.Completions.Select(c => c.Text).ToList();
@@ -223,15 +223,14 @@ public sealed partial class PromptGrain(PromptGrainOptions options, Serializer s
 
     private IJudgeReplicaGrain Replica(PromptRequest request) => GrainFactory.GetGrain<IJudgeReplicaGrain>(request.JudgeHost);
 
-    // On-policy is checked, not hoped for: completions of too old a policy are asked for again, and the trainer checks
-    // what arrives once more.
+    // Checks that samples are on-policy: it samples again if the policy version is too old. The trainer checks the versions once more.
     private async Task<SampleResponse> Sample(PromptRequest request, CancellationToken cancellation)
     {
         var replica = GrainFactory.GetGrain<IPolicyReplicaGrain>(request.PolicyHost);
         var seeds = Enumerable.Range(0, request.Samples).Select(i => Seeds.Derive(request.Seed, i)).ToArray();
         for (var attempt = 1; ; attempt++)
         {
-            // A second attempt is this prompt's own: the others of its batch may have what they need.
+            // A second attempt joins no cohort, because the other prompts of the batch may already have their samples.
             var cohort = attempt > 1 ? null : request.Cohort?.For("sample");
             var sampled = await replica.Sample(new SampleRequest(request.PolicyModel, request.Turns, seeds, request.Sampling, cohort),
                 cancellation);
@@ -258,7 +257,7 @@ public sealed partial class PromptGrain(PromptGrainOptions options, Serializer s
             await Publish(handover.Batch);
             return;
         }
-        // The run has ended without a word, or failed and was left: played again, it samples the same by the same seeds.
+        // The run has ended silently, or failed and was abandoned. If the prompt is played again, the same seeds give the same samples.
         LogGivenUp(this.GetPrimaryKeyString(), options.ResendLimit);
         await Acknowledge(handover.Batch.Step, handover.Batch.Epoch);
         if (_unacknowledged.Count == 0 && _play.Outcome is not { IsCompleted: false })
@@ -294,13 +293,15 @@ public sealed partial class PromptGrain(PromptGrainOptions options, Serializer s
 /// <summary>How prompt grains wait and retry.</summary>
 public sealed record PromptGrainOptions
 {
-    /// <summary>Triplets that are not acknowledged for so long are sent again.</summary>
+    /// <summary>The grain resends triplets that are not acknowledged within this time.</summary>
     public TimeSpan ResendAfter { get; init; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>How often they are sent again before the prompt gives up on its trainer: an hour, by default.</summary>
+    /// <summary>How often the grain resends them before it gives up on its trainer. The default amounts to an hour.</summary>
     public int ResendLimit { get; init; } = 360;
 
-    /// <summary>How often completions are asked for, while they come back stale, before they are handed on, and refused.</summary>
+    /// <summary>
+    /// How often the grain samples while completions come back stale. It then hands them on, and the trainer refuses them.
+    /// </summary>
     public int SampleAttempts { get; init; } = 3;
 }
 

@@ -8,28 +8,30 @@ namespace SelfJudge.Grains.Prompts;
 public enum PromptWait { Nothing, Samples, Judge, Trainer }
 
 /// <summary>A prompt with its samples, for those who watch a run.</summary>
-/// <param name="Bracket">As far as it is played; null where the method plays none.</param>
+/// <param name="Bracket">The bracket as played so far; null if the method plays none.</param>
 [GenerateSerializer, Immutable, Alias("sj.PromptView")]
 public sealed record PromptView([property: Id(0)] int Step, [property: Id(1)] int Index, [property: Id(2)] IReadOnlyList<Turn> Turns,
     [property: Id(3)] IReadOnlyList<Completion> Completions, [property: Id(4)] Bracket? Bracket);
 
-/// <summary>A prompt grain in training. It only keeps what it has anyway, so a run that nobody watches does no further work.</summary>
+/// <summary>
+/// Lets viewers watch a prompt grain in training. The grain only keeps data that it has anyway, so an unwatched run does no extra work.
+/// </summary>
 [Alias("sj.IWatchedPromptGrain")]
 public interface IWatchedPromptGrain : IGrainWithStringKey
 {
     [Alias("GetWait")]
     Task<PromptWait> GetWait();
 
-    /// <summary>The latest prompt at its place in the batch that has its samples; null before the first.</summary>
+    /// <summary>The latest prompt at this place in the batch that has its samples; null before the first.</summary>
     [Alias("GetLatest")]
     Task<PromptView?> GetLatest();
 }
 
-/// <summary>A tournament grain, for those who watch.</summary>
+/// <summary>Lets viewers watch a tournament grain.</summary>
 [Alias("sj.IWatchedTournamentGrain")]
 public interface IWatchedTournamentGrain : IGrainWithStringKey
 {
-    /// <summary>The bracket that it plays now; null between two.</summary>
+    /// <summary>The bracket that it is playing; null between two brackets.</summary>
     [Alias("GetPlaying")]
     Task<Bracket?> GetPlaying();
 }

@@ -6,8 +6,8 @@ using SelfJudge.Preferences.Tournaments;
 namespace SelfJudge.Grains.Prompts;
 
 /// <summary>
-/// Plays a bracket: each round is one request for verdicts. It holds nothing between calls; in training one activation plays
-/// the brackets of a place in the batch step after step, since to make and end one for each costs more than the playing.
+/// Plays a bracket, with one request for verdicts per round. It keeps nothing between calls. In training, one activation plays the brackets
+/// of the same place in the batch step after step, because activating a grain for each costs more than the playing.
 /// </summary>
 [Reentrant, GrainType("tournament")]
 public sealed class TournamentGrain : Grain, ITournamentGrain, IWatchedTournamentGrain
@@ -22,7 +22,7 @@ public sealed class TournamentGrain : Grain, ITournamentGrain, IWatchedTournamen
         var bracket = Bracket.Of(request.Responses.Count, request.Seed);
         while (!bracket.IsDecided)
             bracket = bracket.Play(await Judge(bracket.NextRound), request.Revision);
-        // All brackets of a batch ask, those too whose rounds put together what the pattern takes: a batch has a fixed size.
+        // A cohort has a fixed size, so every bracket sends a request, even one whose rounds already judged all pairs of the pattern.
         if (TripletSelection.MostUnjudged(request.Pattern, request.Responses.Count) > 0
             && TripletSelection.Unjudged(bracket, request.Pattern) is var further && (further.Count > 0 || request.Cohort is not null))
             bracket = bracket.PlayFurther(further, await Judge(further));

@@ -4,18 +4,19 @@ using SelfJudge.Runs.Models;
 
 namespace SelfJudge.Grains.Replicas;
 
-/// <summary>A model host that loads what a console asks about, which may lie where that is and nowhere else. Its key is the host's
-/// name, and it lives where the host is.</summary>
+/// <summary>
+/// Loads the models that a console asks for, whose files may exist only on the console's machine. Its key is the host's name, and it lives
+/// on the host's silo.
+/// </summary>
 [Alias("sj.IModelLoaderGrain")]
 public interface IModelLoaderGrain : IGrainWithStringKey
 {
-    /// <summary>Loads a model: from the folder that it names, where that holds the very same here, and else from a copy that it
-    /// fetches.</summary>
-    /// <returns>Whether it is there; else its copy is on the way, and is to be asked for again.</returns>
+    /// <summary>Loads a model from its folder if this silo has identical files there, and otherwise from a copy that it fetches.</summary>
+    /// <returns>Whether the model is loaded. If not, the copy is still being fetched and the caller should ask again.</returns>
     [Alias("Load"), ResponseTimeout(LongCalls.Limit)]
     Task<bool> Load(ModelReference model, IModelOwner owner);
 
-    /// <summary>The first of some templates that is another file here, or is not there; null where all are the same.</summary>
+    /// <summary>The first template that differs or is missing on this silo; null if all are the same.</summary>
     [Alias("FindOther")]
     Task<string?> FindOther(TemplateFiles templates);
 }
@@ -24,19 +25,19 @@ public interface IModelLoaderGrain : IGrainWithStringKey
 [GenerateSerializer, Immutable, Alias("sj.TemplateFiles")]
 public sealed record TemplateFiles([property: Id(0)] IReadOnlyDictionary<string, string> Hashes);
 
-/// <summary>Who has models, and sends them to model hosts that do not see them. One host does not wait for another.</summary>
+/// <summary>Owns models and sends them to model hosts that cannot see them. One host does not wait for another.</summary>
 [Alias("sj.IModelOwner")]
 public interface IModelOwner : IGrainObserver
 {
-    /// <summary>What is quickly found out, and tells a folder from almost all others.</summary>
+    /// <summary>A fingerprint that is quick to compute and tells a folder from almost all others.</summary>
     [Alias("FingerprintOf"), ResponseTimeout("00:02:00"), AlwaysInterleave]
     Task<string> FingerprintOf(string folder);
 
-    /// <summary>Null while they are still being hashed, which may take any time: ask again.</summary>
+    /// <summary>The folder's files; null while they are still being hashed, which may take any time. The caller then asks again.</summary>
     [Alias("FilesOf"), ResponseTimeout("00:02:00"), AlwaysInterleave]
     Task<ModelFiles?> FilesOf(string folder);
 
-    /// <summary>A part of a file, from a byte on; nothing behind its end.</summary>
+    /// <summary>A part of a file, from a byte offset; empty past the end of the file.</summary>
     [Alias("PartOf"), ResponseTimeout("00:02:00"), AlwaysInterleave]
     Task<byte[]> PartOf(string folder, string file, long from);
 }

@@ -10,8 +10,10 @@ using SelfJudge.Runs.Judging;
 
 namespace SelfJudge.Grains.Replicas;
 
-/// <summary>The judging face of its silo's model host, and of the judges that are no models on it. Calls interleave, so that many
-/// tournaments' rounds reach the host together.</summary>
+/// <summary>
+/// Judges with its silo's model host, or with a judge that is not a model on that host. Calls interleave, so that the rounds of many
+/// tournaments reach the host together.
+/// </summary>
 [Reentrant, OnModelHost(byKey: true), Immovable, GrainType("judge-replica")]
 public sealed class JudgeReplicaGrain(IModelHost host, ChatJudges chats) : Grain, IJudgeReplicaGrain
 {
@@ -22,7 +24,7 @@ public sealed class JudgeReplicaGrain(IModelHost host, ChatJudges chats) : Grain
         if (chats.Find(request.Model) is { } external)
             return [.. (await Task.WhenAll(request.Pairs.Select(p => external.Judge(turns, p.First, p.Second, cancellation))))
                 .Select(j => j.Verdict ?? Verdict.Unreadable)];
-        // On any thread: on the grain's own, a batch's prompts would be encoded one after the other while the device waits.
+        // Use the thread pool: the grain's own thread would encode a batch's prompts one by one while the device waits.
         return await Task.Run(() => HostJudge.Verdicts(host, request.Model,
             [.. request.Pairs.Select(p => new Comparison(turns, p.First, p.Second))],
             [.. request.Templates.Select(JudgeTemplate.ByName)], request.Cohort, cancellation), cancellation);
@@ -32,7 +34,7 @@ public sealed class JudgeReplicaGrain(IModelHost host, ChatJudges chats) : Grain
     {
         var encoder = host.EncoderOf(request.Model);
         var turns = request.Turns;
-        // Decoded and encoded again, a special token that was sampled is gone.
+        // Decoding and encoding again would lose a special token that was sampled.
         var asSampled = request.Tokenizer == encoder.Tokenizer.Fingerprint;
         var sequences = request.Responses.Select(r =>
         {

@@ -9,7 +9,7 @@ using SelfJudge.Runs.Models;
 
 namespace SelfJudge.Grains.Replicas;
 
-/// <summary>Loads what consoles ask about on its silo's host.</summary>
+/// <summary>Loads the models that consoles ask for on its silo's host.</summary>
 [Reentrant, OnModelHost(byKey: true), Immovable, GrainType("model-loader")]
 public sealed class ModelLoaderGrain(IModelHost host, FetchedModels fetched) : Grain, IModelLoaderGrain
 {

@@ -10,13 +10,13 @@ using SelfJudge.Runs.Judging;
 
 namespace SelfJudge.Grains.Replicas;
 
-/// <summary>The sampling face of its silo's model host. Calls interleave, so that many prompts' requests reach the host together.</summary>
+/// <summary>Samples with its silo's model host. Calls interleave, so that the requests of many prompts reach the host together.</summary>
 [Reentrant, OnModelHost(byKey: true), Immovable, GrainType("policy-replica")]
 public sealed class PolicyReplicaGrain(IModelHost host) : Grain, IPolicyReplicaGrain
 {
     public Task Load(ModelReference model) => host.LoadAsync(model.Id, model.ToSource(), CancellationToken.None);
 
-    // On any thread: on the grain's own, a batch's samples would be decoded one after the other while the device waits.
+    // Use the thread pool: the grain's own thread would decode a batch's samples one by one while the device waits.
     public Task<SampleResponse> Sample(SampleRequest request, CancellationToken cancellation) => Task.Run(async () =>
     {
         var encoder = host.EncoderOf(request.Model);
@@ -36,14 +36,14 @@ public sealed class PolicyReplicaGrain(IModelHost host) : Grain, IPolicyReplicaG
         await foreach (var id in host.StreamAsync(request.Model, prompt, cancellation))
         {
             ids.Add(id);
-            // Decoded whole each time: what a token reads as depends on those before it.
+            // Decode all ids each time, because the text of a token depends on the tokens before it.
             var text = encoder.Tokenizer.Decode(ids);
             if (text.Length <= shown.Length || text[^1] == '\uFFFD' || !text.StartsWith(shown, StringComparison.Ordinal))
                 continue;
             yield return text[shown.Length..];
             shown = text;
         }
-        // What is left is no character and will not become one.
+        // The remaining bytes are an incomplete character, and no further token will complete it.
         if (encoder.Tokenizer.Decode(ids) is var whole && whole.Length > shown.Length && whole.StartsWith(shown, StringComparison.Ordinal))
             yield return whole[shown.Length..];
     }

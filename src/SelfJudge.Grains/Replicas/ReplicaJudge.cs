@@ -11,7 +11,7 @@ public sealed class ReplicaJudge(IJudgeReplicaGrain replica, string model, IRead
     public Task<PairJudgment> Judge(IReadOnlyList<Turn> prompt, string first, string second, CancellationToken cancellation) =>
         Judge(prompt, first, second, null, cancellation);
 
-    /// <param name="cohort">With it, the pairs of its key are one device batch of fixed composition.</param>
+    /// <param name="cohort">If given, all pairs with its key form one device batch of fixed composition.</param>
     public async Task<PairJudgment> Judge(IReadOnlyList<Turn> prompt, string first, string second, Cohort? cohort,
         CancellationToken cancellation) => new(
         (await replica.Judge(new JudgeRequest(model, prompt, [new ResponsePair(first, second)], templates, cohort), cancellation))[0]);

@@ -66,7 +66,7 @@ public sealed class StageReplicaGrain(IModelHost host, ChatJudges chats, Fetched
 
     public Task Unload(string name) => RunModels.UnloadAll(host, name);
 
-    // They are read where they are named.
+    // Each silo reads template files from the path in the recipe, so they must equal the trainer's.
     private async Task CheckTemplates(string runId, RunRequest run)
     {
         var templates = RecipePaths.Templates(RequestedRecipes.Of(run)).ToList();
@@ -76,7 +76,7 @@ public sealed class StageReplicaGrain(IModelHost host, ChatJudges chats, Fetched
                 throw new RecipeException($"recipe: {key}: {path} is not the same file here as where the run is trained");
     }
 
-    // What this silo does not have where the run has it, the trainer's sends.
+    // The trainer sends the models that this silo does not have at the run's paths.
     private async Task Load(string runId, IReadOnlyList<OfferedModel> models)
     {
         var trainer = GrainFactory.GetGrain<ITrainerGrain>(runId);

@@ -4,27 +4,29 @@ using SelfJudge.Runs.Folders;
 
 namespace SelfJudge.Grains.Runs;
 
-/// <summary>Somebody who has runs made over HTTP. The key is his name, and he knows which runs under way are his.</summary>
+/// <summary>
+/// Represents a caller who starts runs over HTTP. Its key is the caller's name, and it knows which running runs belong to them.
+/// </summary>
 [Alias("sj.ICallerGrain")]
 public interface ICallerGrain : IGrainWithStringKey
 {
-    /// <summary>Begins a run, or goes on with it. Returns its id.</summary>
-    /// <exception cref="UnauthorizedAccessException">It is more than he may have, or another's.</exception>
+    /// <summary>Starts or resumes a run, and returns its id.</summary>
+    /// <exception cref="UnauthorizedAccessException">The run exceeds the caller's quota, or belongs to someone else.</exception>
     /// <exception cref="RecipeException">The recipe is wrong, or does not say how many prompts it takes.</exception>
     [Alias("Start")]
     Task<string> Start(RunRequest request, CallerQuota quota);
 
-    /// <summary>Whether he began a run that is under way.</summary>
+    /// <summary>Whether this caller started the given run and it is under way.</summary>
     [Alias("Has")]
     Task<bool> Has(string run);
 }
 
-/// <summary>What somebody's runs may come to at once; null for any number.</summary>
-/// <param name="Prompts">That are answered at once, of all his runs together.</param>
+/// <summary>Limits what a caller's runs may use at once; null means no limit.</summary>
+/// <param name="Prompts">How many prompts all runs of the caller together may answer at once.</param>
 [GenerateSerializer, Immutable, Alias("sj.CallerQuota")]
 public sealed record CallerQuota([property: Id(0)] int? Runs, [property: Id(1)] int? Prompts);
 
-/// <summary>One call after another, so that two at once do not both find room.</summary>
+/// <summary>Handles one call at a time, so that two calls cannot both take the last of the quota.</summary>
 [GrainType("caller")]
 public sealed class CallerGrain([PersistentState("caller")] IPersistentState<CallerState> state, TimeProvider time) : Grain, ICallerGrain
 {
@@ -56,14 +58,14 @@ public sealed class CallerGrain([PersistentState("caller")] IPersistentState<Cal
                     throw new UnauthorizedAccessException($"{told}, and with this run would have {wanted}");
             }
         }
-        // Written first: a run must not be under way without an owner who can cancel it.
+        // Write the owner first: a run must not be under way without an owner who can cancel it.
         var isNew = mine.TryAdd(run, prompts ?? 0);
         await state.WriteOrDeactivate(this);
         try
         {
             await Begin(GrainFactory.GetGrain<IRunGrain>(run), request);
         }
-        // Where only the answer is missing, it may have begun.
+        // If only the reply was lost, the run may have started.
         catch (Exception e) when (isNew && e is not (TimeoutException or OrleansException))
         {
             mine.Remove(run);
@@ -73,7 +75,7 @@ public sealed class CallerGrain([PersistentState("caller")] IPersistentState<Cal
         return run;
     }
 
-    // It may go over to another silo first.
+    // The run may move to another silo first.
     private async Task Begin(IRunGrain run, RunRequest request)
     {
         for (var attempt = 1; ; attempt++)
@@ -94,11 +96,11 @@ public sealed class CallerGrain([PersistentState("caller")] IPersistentState<Cal
         (await GrainFactory.GetGrain<IRunGrain>(run).GetStatus()).State is RunState.Running or RunState.Cancelling;
 }
 
-/// <summary>What outlives the activation.</summary>
+/// <summary>The state that outlives the activation.</summary>
 [GenerateSerializer, Alias("sj.CallerState")]
 public sealed class CallerState
 {
-    /// <summary>His runs, each with the prompts that it has under way at once, at most.</summary>
+    /// <summary>The caller's runs, each with the largest number of prompts that it has under way at once.</summary>
     [Id(1)]
     public Dictionary<string, int> UnderWay { get; set; } = [];
 }

@@ -8,21 +8,21 @@ using SelfJudge.Preferences.Recipes;
 namespace SelfJudge.Grains.Runs;
 
 /// <summary>
-/// The model hosts on which a run's finished models answer: the one that trained them and, where the prompts of a step form shards, others
-/// of the cluster. Which of them answers changes no answer.
+/// The model hosts on which a run's finished models answer: the host that trained them and, if a step's prompts form shards, other hosts of
+/// the cluster. The answers do not depend on the host.
 /// </summary>
-/// <param name="warn">Hears of hosts that cannot take part.</param>
+/// <param name="warn">Receives a warning for each host that cannot take part.</param>
 internal sealed class EvaluationHosts(string runId, RunRequest request, Recipe recipe, IReadOnlyList<StageSummary> stages,
     IGrainFactory grains, Action<string> warn)
 {
-    // The same recipe and the same weights have the same name, so that nothing of an earlier run in this folder is ever taken for theirs.
+    // The name is a hash of recipe and weights, so models of an earlier run in this folder are never mistaken for this run's.
     private readonly string _models = $"{runId}//evaluation/" + Convert.ToHexStringLower(
         XxHash128.Hash(Encoding.UTF8.GetBytes(string.Join('\n', [RecipeFile.Render(recipe), .. stages.Select(s => s.Seal)]))));
 
     private List<string>? _others;
 
-    /// <summary>Loads models that stages have left, or for null the one that the run starts from.</summary>
-    /// <returns>For each host that has them its name, and their ids in the same order.</returns>
+    /// <summary>Loads the models that stages have left; null stands for the model that the run starts from.</summary>
+    /// <returns>For each host that has the models, its name and their ids in the same order.</returns>
     public async Task<IReadOnlyList<(string Host, IReadOnlyList<string> Models)>> Load(params IReadOnlyList<string?> wanted)
     {
         var trainer = grains.GetGrain<ITrainerGrain>(runId);
@@ -40,7 +40,7 @@ internal sealed class EvaluationHosts(string runId, RunRequest request, Recipe r
             {
                 return (host, await grains.GetGrain<IStageReplicaGrain>(host).Load(runId, _models, request, wanted));
             }
-#pragma warning disable CA1031 // Whatever it is, the other hosts do its work.
+#pragma warning disable CA1031 // Whatever the failure, the other hosts do this host's work.
             catch (Exception e)
 #pragma warning restore CA1031
             {

@@ -1,11 +1,11 @@
 namespace SelfJudge.Grains.Runs;
 
-/// <summary>Waits for tasks of which one's failure ends the use of all.</summary>
+/// <summary>Waits for tasks that all become useless when one of them fails.</summary>
 internal static class FirstFailure
 {
     /// <summary>
-    /// Ends when all have, or fails as soon as one fails, with its exception. Prompts of a batch wait for each other: one
-    /// that fails before it joins would otherwise be heard of only when the others' patience is at its end.
+    /// Completes when all tasks have, or throws the exception of the first that fails. The prompts of a batch wait for each other, so a
+    /// prompt that fails before it joins would otherwise be noticed only when the others time out.
     /// </summary>
     public static async Task OrAll(IEnumerable<Task> tasks)
     {

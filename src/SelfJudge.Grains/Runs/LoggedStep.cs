@@ -5,12 +5,12 @@ using SelfJudge.Runs.Logs;
 
 namespace SelfJudge.Grains.Runs;
 
-/// <summary>The last step in the log of a run that stands still. That is what 'show' reads, and it outlives the run's silo.</summary>
+/// <summary>Reads the last logged step of a run that is not advancing. 'show' reads the same log, which outlives the run's silo.</summary>
 internal sealed class LoggedStep
 {
     private (long Length, Recipe? Recipe, MetricsRow? Row) _read;
 
-    /// <summary>The status with that step; unchanged where this silo cannot read one.</summary>
+    /// <summary>Adds that step to the status. The status stays unchanged if this silo cannot read the log.</summary>
     public RunStatus Complete(RunStatus status)
     {
         var folder = new RunFolder(status.Folder);

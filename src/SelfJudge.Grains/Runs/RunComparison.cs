@@ -23,7 +23,7 @@ internal sealed class RunComparison(string runId, RunRequest request, Recipe rec
     private readonly InconsistentPairs _inconsistent = recipe.Evaluation!.Inconsistent;
     private IPairJudge? _opened;
 
-    /// <summary>The win rate of a policy; of the same answers it is asked for once.</summary>
+    /// <summary>The win rate of a policy. The same answers are judged only once.</summary>
     public async Task<Estimate> WinRateOf(PolicyScores policy)
     {
         if (judge.IsOracle)
@@ -39,7 +39,7 @@ internal sealed class RunComparison(string runId, RunRequest request, Recipe rec
                 + $"'{judgments.SelectMany(j => j.Unreadable).FirstOrDefault()}'");
     }
 
-    /// <summary>The judge, and what its verdicts so far say of it.</summary>
+    /// <summary>Describes the judge, with figures from its verdicts so far.</summary>
     public EvaluationJudgeResult Judge()
     {
         var summary = ComparisonSummary.Of(_judgments, 0);
@@ -59,7 +59,7 @@ internal sealed class RunComparison(string runId, RunRequest request, Recipe rec
 
     public void Dispose() => (_opened as IDisposable)?.Dispose();
 
-    // After one failure nobody waits for what other requests come to.
+    // The first failure cancels all other requests.
     private async Task<IReadOnlyList<PairJudgment>> Judge(PolicyScores policy)
     {
         var opened = _opened ??= await Open();
@@ -86,7 +86,7 @@ internal sealed class RunComparison(string runId, RunRequest request, Recipe rec
         var source = JudgeCatalog.Of(judge.Judge, runId, recipe, new RunFolder(request.Folder));
         if (JudgeCatalog.OpenExternal(source) is { } external)
             return external;
-        // The run's models are on the host of its trainer, which looks at what stages have left before it loads it.
+        // The run's models are on its trainer's host, which checks a stage's model before it loads it.
         var stage = judge.Judge switch { JudgeRef.Stage own => own.Of, JudgeRef.Start => null, _ => RunEvaluation.StageOf(baseline.Name) };
         var loaded = await grains.GetGrain<ITrainerGrain>(runId).EnsureLoaded(request, stage);
         foreach (var model in source.Models)

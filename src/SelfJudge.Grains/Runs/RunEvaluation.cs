@@ -34,7 +34,7 @@ internal sealed class RunEvaluation(string runId, RunRequest request, Recipe rec
 
     private Shards Shards => new(recipe.Rollout.Shards, _prompts.Count);
 
-    /// <summary>The stage of a model by its name in tables; null for the model that the run starts from.</summary>
+    /// <summary>The stage for a model's name in tables; null for the model that the run starts from.</summary>
     public static string? StageOf(string model) => model == EvaluationRecipe.Start ? null : model;
 
     public async Task Run(Func<double> elapsed)
@@ -55,7 +55,7 @@ internal sealed class RunEvaluation(string runId, RunRequest request, Recipe rec
         if (!recipe.Stages.Any(s => s.IsEvaluated))
             return;
         var evaluation = recipe.Evaluation;
-        // Prompts alone hold none out: what became of some of them is shown, and nothing is measured.
+        // Data with only prompts has no held-out set: show the answers to some training prompts, and measure nothing.
         var isShownOnly = evaluation is null && _worldPrompts is null;
         _prompts = isShownOnly ? [.. Enumerable.Range(0, Math.Min(ExamplePrompts, data.PromptCount ?? ExamplePrompts))
             .Select(i => data.Prompt(i))]
@@ -160,7 +160,7 @@ internal sealed class RunEvaluation(string runId, RunRequest request, Recipe rec
         var first = Score(stage, outcomes.Select(o => o.Completions[0]));
         _scores.Add(first);
         Note(stage, 1, first);
-        // By sample and prompt; empty without an oracle.
+        // Indexed by sample and prompt; empty without an oracle.
         var gold = Enumerable.Range(0, samples).Select(k => Score(stage, outcomes.Select(o => o.Completions[k])).Gold).ToList();
         // The same samples serve every smaller tournament.
         foreach (var n in Powers(samples))
@@ -210,7 +210,7 @@ internal sealed class RunEvaluation(string runId, RunRequest request, Recipe rec
         return [.. all.Take(recipe.EvaluatedPrompts ?? int.MaxValue)];
     }
 
-    // Where no policy of the run answers by tournament, one prompt's is played to be shown.
+    // If no policy of the run answers by tournament, this plays one prompt's tournament for the report.
     private async Task<BracketResult> BracketOf(string stage)
     {
         var outcome = await grains.GetGrain<IPromptGrain>($"{runId}//evaluation/{stage}/bracket").Play(
@@ -222,7 +222,7 @@ internal sealed class RunEvaluation(string runId, RunRequest request, Recipe rec
     private BracketResult BracketOf(string stage, PromptOutcome outcome) =>
         new(stage, _prompts[outcome.Index][^1].Content, [.. outcome.Completions.Select(c => c.Text)], outcome.Bracket);
 
-    // Of every stage that made any, those that came first, in the middle and last.
+    // Takes the first, a middle and the last triplet of every stage that made any.
     private async Task<IReadOnlyList<TripletExample>> SampledTriplets() =>
         [.. (await TripletLog.ReadAll(folder)).GroupBy(t => t.Stage).SelectMany(g => g.DistinctBy(t => t.Step).ToList() is var steps
             ? Enumerable.Range(0, TripletsOfStage).Select(i => i * (steps.Count - 1) / (TripletsOfStage - 1)).Distinct()
@@ -247,8 +247,8 @@ internal sealed class RunEvaluation(string runId, RunRequest request, Recipe rec
     private Task<PromptOutcome> Answer(PromptRequest asked, string stage, CancellationToken cancellation) =>
         grains.GetGrain<IPromptGrain>($"{runId}//evaluation/{stage}/{asked.Index}").Play(asked, cancellation);
 
-    // A model on each host and its prior. The reference of a stage is the model that it started from; the one that the run starts from has
-    // none but itself.
+    // Loads a model and its prior on each host. A stage's reference is the model that it started from. The model that the run starts from
+    // is its own reference.
     private async Task<IReadOnlyList<EvaluatedModel>> Load(string stage)
     {
         var prior = recipe.Evaluation?.Prior ?? new MatchPrior();
@@ -283,7 +283,7 @@ internal sealed class RunEvaluation(string runId, RunRequest request, Recipe rec
 
     private EvaluatedModel ModelOf(IReadOnlyList<EvaluatedModel> models, int index) => models[Shards.Of(index) % models.Count];
 
-    // By the model's name too: of a silo that died, a host may have requests left to the model by the name that it had there before.
+    // The key includes the model's id: a host may still hold requests from a dead silo that use the model's earlier id.
     private Cohort? CohortOf(string asked, int index, EvaluatedModel model)
     {
         var shard = Shards.Of(index);
@@ -314,6 +314,6 @@ internal sealed class RunEvaluation(string runId, RunRequest request, Recipe rec
     private IReadOnlyList<string> Templates(string stage) =>
         stage == EvaluationRecipe.Start ? recipe.Judge.Templates : recipe.TemplatesOf(recipe.Stages.Single(s => s.Name == stage));
 
-    /// <summary>A policy on a host that answers, and judges its answers, by it.</summary>
+    /// <summary>A policy on a host, which answers with it and judges the answers with it.</summary>
     private sealed record EvaluatedModel(string Host, string Id, PriorRequest? Prior);
 }

@@ -10,7 +10,7 @@ internal sealed partial class RunExecution
     private PhaseMeter? _evaluating;
     private RunPhase? _measuring;
 
-    // Waits for a call of the trainer, and asks meanwhile how far its measuring is. Only the call itself can fail the run.
+    // Waits for a call to the trainer, and meanwhile polls the progress of its measuring. Only the call itself can fail the run.
     private async Task<T> Follow<T>(Task<T> call)
     {
         while (await Task.WhenAny(call, Task.Delay(PhasePeriod, time)) != call)

@@ -11,14 +11,14 @@ internal sealed partial class RunExecution
 {
     private const int PlayAttempts = 3;
 
-    // Self-training (section 3.2): the prompts of a step sample, judge and hand over; the trainer steps when all have.
-    // The next step's prompts are on their way as soon as the device has this step before it: whatever they ask of the
-    // device comes after, so they sample from the new version, and the device does not wait for them.
+    // Self-training (section 3.2): the prompts of a step sample, judge and hand over their triplets, and the trainer steps when all have.
+    // The next step's prompts start as soon as this step is queued on the device. Their requests run after it, so they sample from the new
+    // version and the device does not wait for them.
     private async Task<bool> RunRollouts(StageRecipe stage, TrainingData data, StageOpening opening)
     {
         using var abandon = new CancellationTokenSource();
-        // With a silo that leaves, prompts are gone that lived there; triplets that were on their way, for which the trainer would wait
-        // in vain; and places in cohorts, for which the other prompts would.
+        // A silo that leaves takes its prompts with it. The trainer would wait in vain for their triplets in transit, and the other prompts
+        // would wait in vain for their places in cohorts.
         var lost = silos?.Lost(abandon.Token) ?? _abandoned.Task;
         var hosts = new StageHosts(runId, new StageAssignment(request, stage.Name), opening,
             Math.Max(recipe.Rollout.Shards, stage.Optimizer.Shards), grains, time, _warnings.Add);
@@ -27,7 +27,7 @@ internal sealed partial class RunExecution
             await hosts.LookForMore();
             var version = opening.PolicyVersion;
             Task? playing = null;
-            // An alarm that ends the stage is heard of when the next step's prompts are on their way: with that it ends.
+            // An alarm arrives when the next step's prompts have already started, so the stage ends after that step.
             int Last() => Math.Min(stage.Spec.SamplingSteps(stage), _last!.Steps);
             for (var step = _last!.Step + 1; step <= Last(); step++)
             {
@@ -46,7 +46,7 @@ internal sealed partial class RunExecution
                 playing = step < Last() ? PlayAll(stage, data, opening, hosts, step + 1, version, abandon.Token) : null;
                 Progress(await Follow(Trainer.FinishStep(step)));
             }
-            return await RunSteps(); // what learns from samples gathered before
+            return await RunSteps(); // the steps that learn from samples gathered before
         }
         finally
         {
@@ -55,7 +55,7 @@ internal sealed partial class RunExecution
         }
     }
 
-    // Prompts take as long as they take. Triplets are overdue only once all prompts have said that they sent theirs.
+    // Prompts have no time limit. Triplets are overdue only after all prompts have reported that they sent theirs.
     private async Task<StepBegun> BeginStep(int step, int prompts, StageHosts hosts, Task playing, CancellationToken cancellation)
     {
         while (true)
@@ -72,8 +72,8 @@ internal sealed partial class RunExecution
         }
     }
 
-    // The prompts of a step in their shards, each of which is asked of one host. A row of a batch has the same bits whatever is beside it,
-    // so that neither the number of shards nor who has which changes what comes of them.
+    // Plays the prompts of a step in shards, each on one host. The bits of a row do not depend on the other rows of its batch, so neither
+    // the number of shards nor their hosts change the results.
     private Task PlayAll(StageRecipe stage, TrainingData data, StageOpening opening, StageHosts hosts, int step, long version,
         CancellationToken cancellation)
     {
@@ -88,7 +88,7 @@ internal sealed partial class RunExecution
             int first = shards.First(shard), size = shards.SizeOf(shard);
             var host = await hosts.Of(shard, stage.Spec.IsOnPolicy ? version : null);
             _hosts.Samples(stage.Name, host.Name);
-            // By the epoch too: of a silo that died, a host may have requests left, which belong to an earlier execution.
+            // The key includes the epoch: a host may still hold requests that a dead silo sent for an earlier execution.
             var batch = $"{runId}/{stage.Name}/{step}/{shard}@{opening.Epoch}";
             await FirstFailure.OrAll(Enumerable.Range(0, size).Select(i => Play($"{runId}/{stage.Name}/{first + i}",
                 Request(first + i, host, recipe.Deterministic ? new Cohort(batch, size, i) : null), cancellation)));
@@ -116,8 +116,8 @@ internal sealed partial class RunExecution
         };
     }
 
-    // A prompt whose silo died is played again: by the same seeds it samples the same, and what the trainer has
-    // already it drops. It no longer waits for the others of its batch, which may be done.
+    // Plays a prompt again if its silo died. The same seeds give the same samples, and the trainer drops duplicates. A repeated prompt
+    // joins no cohort, because the rest of its batch may be done.
     private async Task Play(string key, PromptRequest prompt, CancellationToken cancellation)
     {
         for (var attempt = 1; ; attempt++)

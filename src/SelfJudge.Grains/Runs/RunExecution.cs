@@ -16,10 +16,12 @@ using SelfJudge.Runs.Stages;
 
 namespace SelfJudge.Grains.Runs;
 
-/// <summary>One execution of a run, from where its folder stands to its end, its cancellation or its failure.</summary>
-/// <param name="silos">Null where a run does not go on by itself when a silo dies.</param>
-/// <param name="interruption">What ended the execution before, and when, where the run goes on by itself.</param>
-/// <param name="home">The silo that executes the run, where it has a model host: then that trains.</param>
+/// <summary>
+/// One execution of a run: it starts from the state of the run's folder and ends when the run completes, is cancelled or fails.
+/// </summary>
+/// <param name="silos">Null if the run does not continue by itself when a silo dies.</param>
+/// <param name="interruption">When and why the previous execution ended, if the run continues by itself.</param>
+/// <param name="home">The silo that executes the run, if it has a model host. That host then trains.</param>
 internal sealed partial class RunExecution(string runId, RunRequest request, Recipe recipe, IGrainFactory grains, DataCatalog catalog,
     TimeProvider time, Action<string> warn, SiloWatch? silos, (DateTimeOffset At, string Cause)? interruption,
     SiloAddress? home)
@@ -41,7 +43,7 @@ internal sealed partial class RunExecution(string runId, RunRequest request, Rec
     private readonly long _started = time.GetTimestamp();
     private readonly List<string> _warnings = [];
     private double _secondsBefore;
-    private long? _epoch; // of the stage that it opened last
+    private long? _epoch; // of the stage opened last
     private List<StageSummary> _finished = [];
     private StageRecipe _stage = recipe.Stages[0];
     private string _activity = recipe.Stages[0].Name;
@@ -56,22 +58,22 @@ internal sealed partial class RunExecution(string runId, RunRequest request, Rec
     public bool IsOver { get; set; }
     public bool IsCancelled { get; private set; }
 
-    /// <summary>What the folder does not say yet of what interrupted the run.</summary>
+    /// <summary>The interruption that is not yet logged in the run's folder.</summary>
     public (DateTimeOffset At, string Cause)? Interruption => _interruption;
 
-    /// <summary>Whether it has come to a stage or, after an interruption, is to.</summary>
+    /// <summary>Whether the execution has opened a stage, or continues after an interruption.</summary>
     public bool IsUnderWay { get; private set; } = interruption is not null;
 
-    /// <summary>What it lacks to go on, in words for its status; null where it lacks nothing.</summary>
+    /// <summary>What the execution is waiting for, in words for its status; null if it is not waiting.</summary>
     public string? Awaited { get; set; }
 
     /// <summary>Whether it has made a step.</summary>
     public bool HasAdvanced { get; private set; }
 
-    /// <summary>Whether a person wants it to end.</summary>
+    /// <summary>Whether a user has asked to cancel it.</summary>
     public bool IsCancelRequested { get; private set; }
 
-    /// <summary>Whether another execution has the run.</summary>
+    /// <summary>Whether another execution has taken over the run.</summary>
     public bool IsAbandoned => _abandoned.Task.IsCompleted;
 
     private bool IsToEnd => IsCancelRequested || IsAbandoned;
@@ -80,7 +82,7 @@ internal sealed partial class RunExecution(string runId, RunRequest request, Rec
 
     public void Cancel() => IsCancelRequested = true;
 
-    /// <summary>Ends it as soon as may be, and leaves everything to the execution that takes its place.</summary>
+    /// <summary>Ends the execution as soon as possible, and leaves everything to the one that replaces it.</summary>
     public void Abandon() => _abandoned.TrySetCanceled();
 
     public async Task Run()
@@ -91,9 +93,9 @@ internal sealed partial class RunExecution(string runId, RunRequest request, Rec
         }
         catch (Exception e)
         {
-            // Whatever failed then failed for that, and says so in its own way.
+            // If the folder is gone, that caused the failure, whatever the exception says.
             var isGone = !File.Exists(_folder.Marker);
-            // What ended the run is what its user hears of, whatever else fails now.
+            // The user must see the failure that ended the run, even if releasing fails too.
             await Release().ConfigureAwait(
                 ConfigureAwaitOptions.ContinueOnCapturedContext | ConfigureAwaitOptions.SuppressThrowing);
             if (isGone)
@@ -104,7 +106,7 @@ internal sealed partial class RunExecution(string runId, RunRequest request, Rec
         }
         finally
         {
-            // Its trainer may be on another silo, which has data of its own.
+            // The trainer may be on another silo, which holds its own copy of the data.
             catalog.Release(runId);
         }
         await Release();
@@ -120,7 +122,7 @@ internal sealed partial class RunExecution(string runId, RunRequest request, Rec
         }
         catch (Exception e) when (e is OrleansException or TimeoutException)
         {
-            // What it held went with its silo: no reason for a run that has reached its end to go on.
+            // The trainer's models ended with its silo. That is no reason to continue a run that has reached its end.
         }
     }
 
@@ -128,7 +130,7 @@ internal sealed partial class RunExecution(string runId, RunRequest request, Rec
     {
         AtomicFolder.Clean(_folder.Path);
         AtomicFolder.Clean(_folder.Stages);
-        // What an earlier version wrote stays as that version reads it.
+        // Keep a recipe that an earlier version wrote, so that this earlier version can still read it.
         if (!File.Exists(_folder.Recipe))
             AtomicFolder.WriteFile(_folder.Recipe, RecipeFile.Render(recipe));
         _finished = ReadFinished(_folder, recipe);
@@ -167,8 +169,8 @@ internal sealed partial class RunExecution(string runId, RunRequest request, Rec
         await new RunEvaluation(runId, request, recipe, _folder, _finished, data, grains, _evaluating, _warnings.Add).Run(Elapsed);
     }
 
-    // The trainer writes into the run's folder: it is on this silo where that has a model host, and else on one that sees the folder.
-    // Returns false where the run was cancelled.
+    // Places the trainer, which writes into the run's folder: on this silo if it has a model host, and otherwise on one that sees the
+    // folder. Returns false if the run was cancelled.
     private async Task<bool> PlaceTrainer()
     {
         while (!IsToEnd)
@@ -183,13 +185,13 @@ internal sealed partial class RunExecution(string runId, RunRequest request, Rec
                 if (await Trainer.IsOn(silo))
                     return true;
             }
-            // One that saw it before an interruption may come back.
+            // A silo that saw the folder before an interruption may come back.
             await Task.Delay(silo is null ? Pause : TrainerMoves, time);
         }
         return false;
     }
 
-    // An endpoint that cannot judge is to be heard of now, not when the stages before it have been trained.
+    // Report an endpoint that cannot judge now, before any stage is trained.
     private async Task TryEndpoints(List<StageRecipe> remaining, TrainingData data)
     {
         foreach (var endpoint in remaining.Select(recipe.JudgeOf).Append(recipe.EvaluationJudge()).OfType<JudgeRef.Endpoint>()
@@ -228,7 +230,7 @@ internal sealed partial class RunExecution(string runId, RunRequest request, Rec
         };
     }
 
-    // A stage, or after the last of them the evaluation: nothing of what came before is said of it.
+    // Enters a stage, or the evaluation after the last one, and resets the figures of the previous stage.
     private void Enter(StageRecipe? stage)
     {
         (_stage, _activity) = (stage ?? recipe.Stages[^1], stage?.Name ?? (recipe.Evaluation is null ? "report" : "evaluation"));
@@ -299,10 +301,10 @@ internal sealed partial class RunExecution(string runId, RunRequest request, Rec
         }
     }
 
-    // Of earlier executions, the steps count that are kept.
+    // The time of earlier executions counts only for the steps that were kept.
     private double Elapsed() => _secondsBefore + time.GetElapsedTime(_started).TotalSeconds;
 
-    // Stages are finished in order; what one of them left must still be there, and be what it left.
+    // Stages finish in order. The model of each finished stage must still exist and be unchanged.
     internal static List<StageSummary> ReadFinished(RunFolder folder, Recipe recipe)
     {
         if (!File.Exists(folder.StageResults))

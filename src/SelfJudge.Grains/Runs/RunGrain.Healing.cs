@@ -9,15 +9,17 @@ using SelfJudge.Runs.Folders;
 
 namespace SelfJudge.Grains.Runs;
 
-/// <summary>How a run outlives silos. Where its own has died, whoever asks for it next has it live on another; where another silo died that
-/// had a part in it, it makes a new start from its last durable step.</summary>
+/// <summary>
+/// Lets a run survive the death of silos. If its own silo dies, the next call activates it on another. If another silo that worked for it
+/// dies, it restarts from its last durable step.
+/// </summary>
 public sealed partial class RunGrain
 {
-    // A dead silo is asked until it is missed, which takes some seconds.
+    // Calls go to a dead silo until the cluster notices its death, which takes some seconds.
     private const int Starts = 3;
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1), Pause = TimeSpan.FromSeconds(1);
 
-    // Silos that are replaced one after another interrupt an evaluation again and again; a run that ends each of its silos is to end too.
+    // A rolling replacement of silos interrupts an evaluation many times. But a run that kills each of its silos must fail eventually.
     private static readonly TimeSpan PatienceWithSilos = TimeSpan.FromMinutes(15);
 
     private IRunningRunsGrain RunningRuns => GrainFactory.GetGrain<IRunningRunsGrain>(0);
@@ -28,12 +30,13 @@ public sealed partial class RunGrain
             await RunningRuns.Remove(this.GetPrimaryKeyString());
     }
 
-    // Under way by its state, and nobody executes it since its silo ended: until it is asked for, which is soon, or a silo sees its folder.
+    // The state says that the run is under way, but nobody has executed it since its silo ended. That lasts until the run is called, which
+    // happens soon, or until a silo sees its folder.
     private bool IsWaiting => options.GoesOnByItself && _execution is null && state.State.State is RunState.Running or RunState.Cancelling;
 
     private string Waiting => $"waiting for a silo that sees {state.State.Request!.Folder}";
 
-    // Where it is waiting: here, if this silo sees as much of it as any, or on another that takes it over.
+    // Continues a waiting run: here if this silo sees as much of its files as any other, and otherwise on the silo that sees more.
     private async Task GoOn()
     {
         if (!IsWaiting)
@@ -43,7 +46,7 @@ public sealed partial class RunGrain
         {
             var home = await RunHome.FindElsewhere(request, GrainFactory);
             if (!IsWaiting)
-                return; // another call has had it go on meanwhile
+                return; // another call has continued the run meanwhile
             if (home is not null)
                 MoveTo(home);
             if (home is not null || !RunMarker.IsRun(new RunFolder(request.Folder)))
@@ -61,7 +64,8 @@ public sealed partial class RunGrain
         }
     }
 
-    /// <exception cref="SiloUnavailableException">Another silo sees more of it, and has the run when it is asked for again.</exception>
+    /// <exception cref="SiloUnavailableException">Another silo sees more of the run's files, and the next call reaches the run
+    /// there.</exception>
     private async Task BeWhereItIsSeen(RunRequest request)
     {
         if (await RunHome.FindElsewhere(request, GrainFactory) is not { } home || _execution is { IsOver: false })
@@ -77,7 +81,8 @@ public sealed partial class RunGrain
         MigrateOnIdle();
     }
 
-    // Another activation has written. It has the run, or it went with its silo: then whoever asks next makes one that knows what it wrote.
+    // Another activation has written the state. Either it has the run, or it died with its silo; then the next call creates an activation
+    // that reads what it wrote.
     private void GiveWay()
     {
         _execution?.Abandon();
@@ -111,7 +116,7 @@ public sealed partial class RunGrain
                     throw;
                 LogInterrupted(e, this.GetPrimaryKeyString());
                 await AModelHost(ended);
-                // Where this silo was frozen, another has the run by now, and has written its state: then this one gives way.
+                // If this silo was frozen, another silo has taken over the run and written its state. This activation then gives way.
                 if (!ended.IsAbandoned)
                     await Record(ended.IsCancelRequested ? RunState.Cancelling : RunState.Running, null);
                 if (ended.IsAbandoned)
@@ -122,8 +127,8 @@ public sealed partial class RunGrain
             }
     }
 
-    // Orleans repeats in its own exceptions what the store's client said, and names the silo that it called; some list those that are left.
-    // What a silo took with it is missed without its name.
+    // Orleans' exceptions repeat the message of the store's client and name the silo that was called; some also list the remaining silos.
+    // An exception about something that a dead silo held does not name that silo.
     private string CauseOf(Exception e)
     {
         var said = string.Join('\n', $"{e}".Split('\n').Where(l => !l.StartsWith("   at ", StringComparison.Ordinal)));
@@ -133,7 +138,7 @@ public sealed partial class RunGrain
             : e is TimeoutException ? $"{silo} did not answer in time" : $"{silo} ended";
     }
 
-    // However long it takes until there is one again.
+    // Waits without a time limit until the cluster has a model host again.
     private async Task AModelHost(RunExecution waiting)
     {
         do
@@ -157,18 +162,18 @@ public sealed partial class RunGrain
     private partial void LogInterrupted(Exception e, string run);
 }
 
-/// <summary>What runs of a cluster do when silos die.</summary>
+/// <summary>How the runs of a cluster react when silos die.</summary>
 public sealed record RunGrainOptions
 {
-    /// <summary>Whether they go on by themselves. Where each silo's end is its cluster's, a person has them go on.</summary>
+    /// <summary>Whether runs continue by themselves. If the cluster ends with its silo, a user must resume them.</summary>
     public bool GoesOnByItself { get; init; }
 
-    /// <summary>What keeps the cluster's state apart from its silos, such as Redis; null where nothing does.</summary>
+    /// <summary>The name of the server that keeps the cluster's state outside the silos, such as Redis; null if there is none.</summary>
     public string? Store { get; init; }
 
-    /// <summary>Whether it does not answer at the moment.</summary>
+    /// <summary>Whether the store is not answering at the moment.</summary>
     public Func<bool> IsStoreAway { get; init; } = () => false;
 
-    /// <summary>What runs say meanwhile; null while it answers.</summary>
+    /// <summary>The status message of runs while the store is away; null while it answers.</summary>
     public string? WaitingForStore => IsStoreAway() ? $"waiting for the cluster's {Store}" : null;
 }

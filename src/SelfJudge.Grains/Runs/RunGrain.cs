@@ -14,8 +14,8 @@ using SelfJudge.Runs.Stages;
 namespace SelfJudge.Grains.Runs;
 
 /// <summary>
-/// A run: it carries its recipe out stage by stage, and knows where it stands. What counts is in the run's folder;
-/// started again on the same folder, by whatever process, it goes on from its last durable step.
+/// Carries out a run's recipe stage by stage, and knows its status. The run's folder is the source of truth: any process that starts the
+/// run again on the same folder continues from its last durable step.
 /// </summary>
 [Reentrant, OnModelHost(isNeeded: false), GrainType("run")]
 public sealed partial class RunGrain([PersistentState("run")] IPersistentState<RunGrainState> state, DataCatalog catalog, TimeProvider time,
@@ -65,7 +65,7 @@ public sealed partial class RunGrain([PersistentState("run")] IPersistentState<R
     private async Task Begin(RunExecution execution)
     {
         var before = state.State.State;
-        // Taken before the first wait, so that a second call that comes meanwhile finds it.
+        // Set before the first await, so that a second call that arrives meanwhile finds it.
         _execution = execution;
         (state.State.Request, state.State.Silo) = (execution.Request, $"{GrainContext.Address.SiloAddress}");
         try
@@ -77,21 +77,21 @@ public sealed partial class RunGrain([PersistentState("run")] IPersistentState<R
         catch
         {
             execution.IsOver = true;
-            // Nobody executes it: where it was under way, whoever asks for it next has it go on.
+            // Nobody executes the run now. If it was under way, the next call continues it.
             if (!execution.IsAbandoned)
                 (_execution, state.State.State) = (null, before);
             throw;
         }
-        // A run outlasts any call. It goes on in this activation's turns, and the timer keeps the activation.
+        // A run lasts longer than any call. It continues in this activation's turns, and the timer keeps the activation alive.
         _keepAlive = this.RegisterGrainTimer(() =>
             Task.CompletedTask, new GrainTimerCreationOptions(KeepAlivePeriod, KeepAlivePeriod) { KeepAlive = true });
-        RequestContext.Remove(IPlacementDirector.PlacementHintKey); // by which the run may have come here, and not its prompts
+        RequestContext.Remove(IPlacementDirector.PlacementHintKey); // the hint may have placed the run, but must not place its prompts
         Execute().Ignore();
     }
 
     public async Task Cancel()
     {
-        await GoOn(); // for what it holds on other silos to be released
+        await GoOn(); // so that the run releases what it holds on other silos
         if (IsWaiting)
         {
             await Record(RunState.Cancelled, null);
@@ -106,7 +106,7 @@ public sealed partial class RunGrain([PersistentState("run")] IPersistentState<R
     public async Task<RunStatus> GetStatus()
     {
         await GoOn();
-        // An end counts when it is written: until then another activation may turn out to have the run.
+        // The run has ended only once that is written. Until then another activation may turn out to own it.
         var isWritten = _execution is not { IsOver: true }
             || await Task.WhenAny(_recording, Task.Delay(AnswerLimit, time)) == _recording;
         if (_execution is { IsAbandoned: true })
@@ -145,13 +145,13 @@ public sealed partial class RunGrain([PersistentState("run")] IPersistentState<R
             await RunToItsEnd();
             reached = _execution!.IsCancelled ? RunState.Cancelled : RunState.Completed;
         }
-#pragma warning disable CA1031 // Whatever ended the run is the run's state, and is logged.
+#pragma warning disable CA1031 // Any failure becomes the run's state, and is logged.
         catch (Exception e)
 #pragma warning restore CA1031
         {
             (reached, failure) = (RunState.Failed, e);
         }
-        // From here on there is nothing to cancel: no later word may stand over the end that was reached.
+        // From here on a cancellation must not overwrite the final state.
         _execution!.IsOver = true;
         _keepAlive?.Dispose();
         if (_execution.IsAbandoned)
@@ -165,13 +165,13 @@ public sealed partial class RunGrain([PersistentState("run")] IPersistentState<R
 
     private Task Record(RunState reached, Exception? failure)
     {
-        // What is no number comes out of the same recipe again, as a judge does that its gate keeps out.
+        // The same recipe would again produce a value that is not finite, or a judge that fails its gate.
         (state.State.State, state.State.Message, state.State.IsRecipesFault) =
             (reached, failure?.Message, failure is JudgeGateException or ArithmeticException);
         return _recording = WriteAfter(_recording);
     }
 
-    // Calls interleave, and of two writes at once storage would refuse the second.
+    // Calls interleave, and storage would refuse the second of two concurrent writes.
     private async Task WriteAfter(Task earlier)
     {
         await earlier.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
@@ -193,7 +193,7 @@ public sealed partial class RunGrain([PersistentState("run")] IPersistentState<R
     private partial void LogFailed(Exception e, string run);
 }
 
-/// <summary>What outlives a run's activation.</summary>
+/// <summary>The state that outlives a run's activation.</summary>
 [GenerateSerializer, Alias("sj.RunGrainState")]
 public sealed class RunGrainState : IOwnedState
 {

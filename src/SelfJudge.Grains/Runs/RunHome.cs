@@ -4,16 +4,16 @@ using SelfJudge.Runs.Folders;
 
 namespace SelfJudge.Grains.Runs;
 
-/// <summary>Where a run is at home: on a silo that sees its folder and what its recipe names. Other silos need to see neither.</summary>
+/// <summary>Finds a run's home: a silo that sees its folder and the files that its recipe names. Other silos need to see neither.</summary>
 internal static class RunHome
 {
-    /// <summary>A silo with a model host that sees more of it than this one; null where there is none.</summary>
+    /// <summary>A silo with a model host that sees more of the run's files than this one; null if there is none.</summary>
     public static async Task<SiloAddress?> FindElsewhere(RunRequest run, IGrainFactory grains)
     {
         if (RunSight.Of(run) == RunSight.All)
             return null;
         var best = await Best(run, grains);
-        // The folder may have been made since.
+        // Look again, because the folder may have been created meanwhile.
         return best.Sight > RunSight.Of(run) ? best.Silo : null;
     }
 
@@ -33,7 +33,7 @@ internal static class RunHome
             }
             catch (Exception e) when (e is OrleansException or TimeoutException or UnauthorizedAccessException)
             {
-                return default; // it is gone, or lets nobody name such a folder
+                return default; // the silo is gone, or does not allow this folder
             }
         }
     }

@@ -10,7 +10,7 @@ public interface IRunningRunsGrain : IGrainWithIntegerKey
     [Alias("Remove")]
     Task Remove(string run);
 
-    /// <summary>The keys of their grains.</summary>
+    /// <summary>The grain keys of the runs.</summary>
     [Alias("List")]
     Task<IReadOnlyList<string>> List();
 }
@@ -26,7 +26,7 @@ public sealed class RunningRunsGrain([PersistentState("running-runs")] IPersiste
     public Task<IReadOnlyList<string>> List() => Task.FromResult<IReadOnlyList<string>>([.. state.State.Runs]);
 }
 
-/// <summary>What outlives the activation.</summary>
+/// <summary>The state that outlives the activation.</summary>
 [GenerateSerializer, Alias("sj.RunningRunsState")]
 public sealed class RunningRunsState
 {

@@ -1,6 +1,6 @@
 namespace SelfJudge.Grains.Runs;
 
-/// <summary>Prompts in so many parts, in their order, none of which has two more than another.</summary>
+/// <summary>Divides prompts, in their order, into parts whose sizes differ by at most one.</summary>
 internal readonly record struct Shards(int Count, int Prompts)
 {
     public int First(int shard) => (int)((long)Prompts * shard / Count);

@@ -7,7 +7,7 @@ namespace SelfJudge.Grains.Runs;
 /// <summary>Knows when silos leave the cluster, and which they are.</summary>
 public class SiloWatch
 {
-    // What fails for want of a silo does so within this time after its end was noticed.
+    // A call that fails because a silo ended does so within this time after the cluster noticed the end.
     private static readonly TimeSpan Lately = TimeSpan.FromMinutes(1);
 
     private readonly IClusterMembershipService _membership;
@@ -20,7 +20,7 @@ public class SiloWatch
         TakeNotes().Ignore();
     }
 
-    /// <summary>Fails when a silo that is there now, or joins meanwhile, leaves or dies; ends no sooner.</summary>
+    /// <summary>Throws when a silo that is a member now, or joins later, leaves or dies. It does not complete before that.</summary>
     /// <exception cref="SiloUnavailableException">A silo has left.</exception>
     public virtual async Task Lost(CancellationToken cancellation)
     {
@@ -28,15 +28,15 @@ public class SiloWatch
             throw new SiloUnavailableException($"{silo.SiloAddress} has left the cluster");
     }
 
-    /// <summary>How people know the silo that a failure names last, which is the one that was called; null where it names none.</summary>
-    /// <param name="caller">Who called, and is not meant.</param>
-    /// <param name="mayLive">Whether silos are meant too that the cluster has not missed yet.</param>
+    /// <summary>Describes for users the last silo that a failure names, which is the one that was called; null if it names none.</summary>
+    /// <param name="caller">The calling silo, which is ignored.</param>
+    /// <param name="mayLive">Whether to include silos that the cluster still considers alive.</param>
     public virtual string? Named(string failure, SiloAddress? caller, bool mayLive) => _membership.CurrentSnapshot.Members.Values
         .Where(m => !m.SiloAddress.Equals(caller) && (mayLive || m.Status != SiloStatus.Active)
             && failure.Contains($"{m.SiloAddress}", StringComparison.Ordinal))
         .MaxBy(m => failure.LastIndexOf($"{m.SiloAddress}", StringComparison.Ordinal)) is { } silo ? NameOf(silo) : null;
 
-    /// <summary>Likewise the silos that have left within the last minute; null where none has.</summary>
+    /// <summary>Describes the silos that have left within the last minute; null if none has.</summary>
     public virtual string? LeftLately()
     {
         var left = _left.Values.Where(s => _time.GetElapsedTime(s.At) < Lately).OrderBy(s => s.At).Select(s => s.Name).ToList();

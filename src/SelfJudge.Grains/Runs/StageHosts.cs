@@ -5,11 +5,11 @@ using SelfJudge.Grains.Training;
 namespace SelfJudge.Grains.Runs;
 
 /// <summary>
-/// The model hosts that work for a stage: the one that trains and, where the prompts or the pairs of a step form shards, others of the
-/// cluster. Which of them has a shard changes nothing of what comes of it.
+/// The model hosts that work for a stage: the host that trains and, if a step's prompts or pairs form shards, other hosts of the cluster.
+/// The result of a shard does not depend on its host.
 /// </summary>
-/// <param name="shards">No more hosts than these are of use.</param>
-/// <param name="warn">Hears of hosts that cannot take part.</param>
+/// <param name="shards">The largest number of hosts that the stage can use.</param>
+/// <param name="warn">Receives a warning for each host that cannot take part.</param>
 internal sealed class StageHosts(string runId, StageAssignment stage, StageOpening opening, int shards, IGrainFactory grains,
     TimeProvider time, Action<string> warn)
 {
@@ -22,10 +22,10 @@ internal sealed class StageHosts(string runId, StageAssignment stage, StageOpeni
     private Task _looking = Task.CompletedTask;
     private long _looked;
 
-    /// <summary>Those that take part beside the one that trains.</summary>
+    /// <summary>The hosts that take part besides the one that trains.</summary>
     public IReadOnlyList<StageHost> Others => [.. _others];
 
-    /// <summary>Has further hosts of the cluster take part, where there are any.</summary>
+    /// <summary>Adds further hosts of the cluster, if there are any.</summary>
     public async Task LookForMore()
     {
         _looked = time.GetTimestamp();
@@ -35,14 +35,16 @@ internal sealed class StageHosts(string runId, StageAssignment stage, StageOpeni
         await Task.WhenAll(names.Where(_known.Add).Take(shards - 1 - _others.Count).ToList().Select(Join));
     }
 
-    /// <summary>The same, beside what goes on, unless it was done a moment ago: hosts may join a run.</summary>
+    /// <summary>
+    /// Looks for further hosts in the background, unless it did so a moment ago. Hosts can thus join a run that is under way.
+    /// </summary>
     public void LookForMoreNowAndThen()
     {
         if (_looking.IsCompleted && time.GetElapsedTime(_looked) > LookAgainAfter)
             _looking = LookForMore();
     }
 
-    /// <summary>The host of a shard, which has the policy at a version.</summary>
+    /// <summary>The host of a shard, once it has the given version of the policy.</summary>
     /// <param name="version">Null where the stage does not sample from the model in training.</param>
     public async Task<StageHost> Of(int shard, long? version)
     {
@@ -63,16 +65,16 @@ internal sealed class StageHosts(string runId, StageAssignment stage, StageOpeni
         }) ?? opening.Host;
     }
 
-    /// <summary>Leaves a host aside that has failed, until it is found again, and the run says so.</summary>
+    /// <summary>Excludes a failed host until it is found again, and adds a warning to the run.</summary>
     public void DoWithout(string name, string why)
     {
         _others.RemoveAll(h => h.Name == name);
-        _known.Remove(name); // it is asked again
+        _known.Remove(name); // the next search tries it again
         if (_missed.Add(name))
             warn($"{stage.Stage} was without model host {name} for some time: {why}");
     }
 
-    /// <summary>Lets the other hosts go.</summary>
+    /// <summary>Releases the other hosts.</summary>
     public async Task Leave()
     {
         await _looking;
@@ -89,14 +91,14 @@ internal sealed class StageHosts(string runId, StageAssignment stage, StageOpeni
             _others.Add(host);
     }
 
-    // A host that fails is done without.
+    // The stage goes on without a host that fails.
     private async Task<StageHost?> TakesPart(string name, Func<Task<StageHost>> act)
     {
         try
         {
             return await act();
         }
-#pragma warning disable CA1031 // Whatever it is, the other hosts do its work.
+#pragma warning disable CA1031 // Whatever the failure, the other hosts do this host's work.
         catch (Exception e)
 #pragma warning restore CA1031
         {

@@ -2,12 +2,15 @@ using SelfJudge.Abstractions;
 
 namespace SelfJudge.Grains.Training;
 
-/// <summary>A model host that takes part in stages which another one trains. Its key is the host's name, and it lives where the host
-/// is.</summary>
+/// <summary>
+/// A model host that works for stages which another host trains. Its key is the host's name, and it lives on the host's silo.
+/// </summary>
 [Alias("sj.IStageReplicaGrain")]
 public interface IStageReplicaGrain : IGrainWithStringKey
 {
-    /// <summary>Its silo, and how much it sees of a run's folder and of what the recipe names; the more, the higher.</summary>
+    /// <summary>
+    /// Returns its silo, and how much it sees of the run's folder and of the files that the recipe names. Higher means more.
+    /// </summary>
     [Alias("Sees"), ResponseTimeout("00:00:10")]
     Task<(SiloAddress? Silo, int Sight)> Sees(RunRequest run);
 
@@ -15,12 +18,12 @@ public interface IStageReplicaGrain : IGrainWithStringKey
     [Alias("Join"), ResponseTimeout(LongCalls.Limit)]
     Task<StageHost> Join(string runId, StageAssignment stage, long epoch);
 
-    /// <summary>Takes the policy's weights over from the trainer.</summary>
+    /// <summary>Fetches the policy's weights from the trainer.</summary>
     [Alias("CatchUp"), ResponseTimeout(LongCalls.Limit)]
     Task CatchUp(string runId, string policy, long version, long epoch);
 
-    /// <summary>Takes the policy's weights over where it has others, and computes what a shard adds to the gradient of a step.</summary>
-    /// <exception cref="InvalidOperationException">They are not those that are trained.</exception>
+    /// <summary>Fetches the policy's weights if its own are another version, and computes a shard's part of a step's gradient.</summary>
+    /// <exception cref="InvalidOperationException">Its weights differ from the trainer's.</exception>
     [Alias("Gradient")]
     IAsyncEnumerable<GradientPart> Gradient(GradientRequest request, CancellationToken cancellation);
 
@@ -28,8 +31,8 @@ public interface IStageReplicaGrain : IGrainWithStringKey
     [Alias("Leave"), ResponseTimeout(LongCalls.Limit)]
     Task Leave(string runId, long epoch);
 
-    /// <summary>Loads models that a run's stages have left, or for null the one that it starts from.</summary>
-    /// <param name="name">Under which they are kept, beside any others of the run.</param>
+    /// <summary>Loads the models that a run's stages have left; null stands for the model that the run starts from.</summary>
+    /// <param name="name">The name under which the host keeps them, apart from the run's other models.</param>
     /// <returns>Their ids in the same order.</returns>
     [Alias("Load"), ResponseTimeout(LongCalls.Limit)]
     Task<IReadOnlyList<string>> Load(string runId, string name, RunRequest run, IReadOnlyList<string?> stages);

@@ -8,7 +8,7 @@ namespace SelfJudge.Grains.Training;
 [Alias("sj.ITrainerGrain")]
 public interface ITrainerGrain : IGrainWithStringKey
 {
-    /// <summary>Whether the trainer is on a silo. If not, it goes over to the one that the caller's placement hint names.</summary>
+    /// <summary>Whether the trainer is on the given silo. If not, it moves to the silo that the caller's placement hint names.</summary>
     [Alias("IsOn")]
     Task<bool> IsOn(SiloAddress silo);
 
@@ -17,8 +17,10 @@ public interface ITrainerGrain : IGrainWithStringKey
     [Alias("OpenStage"), ResponseTimeout(LongCalls.Limit)]
     Task<StageOpening> OpenStage(StageAssignment assignment);
 
-    /// <summary>Measures the stage's judge on held-out pairs before the first step; once. Says what is to be said of it, or null; fails
-    /// where the recipe lets no such judge through.</summary>
+    /// <summary>
+    /// Measures the stage's judge on held-out pairs, once, before the first step. Returns a warning about the judge, or null. Fails if the
+    /// judge does not pass the recipe's gate.
+    /// </summary>
     [Alias("CheckJudge"), ResponseTimeout(LongCalls.Limit)]
     Task<string?> CheckJudge();
 
@@ -27,24 +29,26 @@ public interface ITrainerGrain : IGrainWithStringKey
     Task<RunPhase?> GetPhase();
 
     /// <summary>Makes the next steps of a supervised or offline stage, for about half a second and at least one.</summary>
-    /// <param name="epoch">Of the stage that the caller opened. One who was frozen, and whose place another has taken, is refused. Null is
-    /// any. So with the methods below.</param>
+    /// <param name="epoch">The epoch of the stage that the caller opened. The trainer refuses a caller that was frozen and has been
+    /// replaced. Null matches any epoch. The same holds for the methods below.</param>
     [Alias("TrainOnData"), ResponseTimeout(LongCalls.Limit)]
     Task<StepOutcome> TrainOnData(long? epoch = null);
 
     /// <summary>
-    /// Waits for the triplets of <paramref name="prompts"/> prompts of a step, has its gradient computed where that is done in shards, and
-    /// hands the step to the device. What is asked of the device from then on comes after it.
+    /// Waits for the triplets of <paramref name="prompts"/> prompts of a step, computes the gradient if the stage uses shards, and queues
+    /// the step on the device. Later requests to the device run after the step.
     /// </summary>
     /// <param name="others">Other hosts that have the stage's models, and compute shards too.</param>
     [Alias("BeginStep"), ResponseTimeout(LongCalls.Limit)]
     Task<StepBegun> BeginStep(int step, int prompts, long? epoch, IReadOnlyList<StageHost> others, CancellationToken cancellation);
 
-    /// <summary>The end of the step that was begun.</summary>
+    /// <summary>Waits for the end of the step that was begun.</summary>
     [Alias("FinishStep"), ResponseTimeout(LongCalls.Limit)]
     Task<StepOutcome> FinishStep(int step);
 
-    /// <summary>A part, from 0, of the policy's weights at a version that a step was begun for: other hosts sample from it too.</summary>
+    /// <summary>
+    /// Returns a part, counted from 0, of the policy's weights at the version of a begun step, so that other hosts can sample from it.
+    /// </summary>
     [Alias("Weights"), ResponseTimeout(LongCalls.Limit)]
     Task<WeightsPart> Weights(long version, int part, long epoch);
 
@@ -54,7 +58,7 @@ public interface ITrainerGrain : IGrainWithStringKey
 
     /// <summary>The run is over, or stops here: closes the open stage where it stands and frees the run's models on the host. Its folder
     /// keeps everything.</summary>
-    /// <param name="epoch">What a later one has opened stays.</param>
+    /// <param name="epoch">A stage that a later epoch has opened stays open.</param>
     [Alias("Release"), ResponseTimeout(LongCalls.Limit)]
     Task Release(long? epoch = null);
 
@@ -63,14 +67,17 @@ public interface ITrainerGrain : IGrainWithStringKey
     [Alias("EnsureLoaded"), ResponseTimeout(LongCalls.Limit)]
     Task<LoadedModel> EnsureLoaded(RunRequest run, string? stage);
 
-    /// <summary>What another host loads to sample, judge and compute gradients for a stage, and the files by which it knows
-    /// them.</summary>
-    /// <param name="id">Under which it keeps them.</param>
+    /// <summary>
+    /// The models that another host loads to sample, judge and compute gradients for a stage, with the files that identify them.
+    /// </summary>
+    /// <param name="id">The name under which that host keeps them.</param>
     [Alias("ModelsOfStage"), ResponseTimeout(LongCalls.Limit)]
     Task<StageModels> ModelsOf(StageAssignment stage, string id);
 
-    /// <summary>What another host loads, in order, to have the model that a finished stage left, or that the run starts from.</summary>
-    /// <param name="id">Under which it keeps them.</param>
+    /// <summary>
+    /// The models that another host loads, in order, to get the model that a finished stage left or that the run starts from.
+    /// </summary>
+    /// <param name="id">The name under which that host keeps them.</param>
     [Alias("ModelsOf"), ResponseTimeout(LongCalls.Limit)]
     Task<IReadOnlyList<OfferedModel>> ModelsOf(RunRequest run, string? stage, string id);
 
@@ -78,7 +85,7 @@ public interface ITrainerGrain : IGrainWithStringKey
     [Alias("TemplatesOf")]
     Task<IReadOnlyList<string>> TemplatesOf(RunRequest run);
 
-    /// <summary>A part of a file, from a byte on, of a model that this trainer has offered; nothing behind its end.</summary>
+    /// <summary>A part of a file of a model that this trainer has offered, from a byte offset; empty past the end of the file.</summary>
     [Alias("ModelPart"), ResponseTimeout("00:02:00")]
     Task<byte[]> ModelPart(string folder, string file, long from);
 }
@@ -87,19 +94,19 @@ public interface ITrainerGrain : IGrainWithStringKey
 [GenerateSerializer, Immutable, Alias("sj.OfferedModel")]
 public sealed record OfferedModel([property: Id(0)] ModelReference Model, [property: Id(1)] ModelFiles? Files);
 
-/// <summary>The models of a stage but for the one in training, each list in the order in which they are loaded.</summary>
-/// <param name="Initial">The one that the stage started from is the last.</param>
-/// <param name="Feedback">The id of what judges or rewards samples.</param>
-/// <param name="Judge">Where that is a model, it is the last.</param>
+/// <summary>The models of a stage except the one in training. Each list is in loading order.</summary>
+/// <param name="Initial">The last is the model that the stage started from.</param>
+/// <param name="Feedback">The id of the judge or reward model.</param>
+/// <param name="Judge">If the judge is a model, it is the last.</param>
 [GenerateSerializer, Immutable, Alias("sj.StageModels")]
 public sealed record StageModels([property: Id(0)] IReadOnlyList<OfferedModel> Initial, [property: Id(1)] string Feedback,
     [property: Id(2)] IReadOnlyList<OfferedModel> Judge);
 
-/// <summary>The files of a model's folder as they travel.</summary>
+/// <summary>The serialized form of the files of a model's folder.</summary>
 [GenerateSerializer, Immutable, Alias("sj.ModelFiles")]
 public record struct ModelFilesSurrogate([property: Id(0)] IReadOnlyDictionary<string, string> Hashes, [property: Id(1)] long Bytes);
 
-/// <summary>Turns <see cref="ModelFiles"/> into the form that travels, and back.</summary>
+/// <summary>Converts <see cref="ModelFiles"/> to the serialized form and back.</summary>
 [RegisterConverter]
 public sealed class ModelFilesConverter : IConverter<ModelFiles, ModelFilesSurrogate>
 {
@@ -124,7 +131,7 @@ public sealed record StageOpening
     [Id(3)]
     public required int StepsDone { get; init; }
 
-    /// <summary>That it makes, as it stands: an alarm may have ended it.</summary>
+    /// <summary>The number of steps that the stage will make. An alarm may have lowered it.</summary>
     [Id(11)]
     public required int Steps { get; init; }
 
@@ -134,11 +141,11 @@ public sealed record StageOpening
     [Id(5)]
     public required TripletCounts Triplets { get; init; }
 
-    /// <summary>What was amiss and was got over.</summary>
+    /// <summary>Problems from which the opening recovered.</summary>
     [Id(6)]
     public required IReadOnlyList<string> Warnings { get; init; }
 
-    /// <summary>Spent on the steps done.</summary>
+    /// <summary>The time spent on the steps done.</summary>
     [Id(7)]
     public required double Seconds { get; init; }
 
@@ -146,8 +153,10 @@ public sealed record StageOpening
     [Id(9)]
     public required FeedbackKind Feedback { get; init; }
 
-    /// <summary>Under which the trainer writes, higher than that of any opening before. Triplets that another one asked for are not learned
-    /// from.</summary>
+    /// <summary>
+    /// The epoch under which the trainer writes. It is higher than that of any earlier opening. The trainer does not learn from triplets of
+    /// other epochs.
+    /// </summary>
     [Id(10)]
     public required long Epoch { get; init; }
 }
@@ -155,7 +164,7 @@ public sealed record StageOpening
 /// <summary>A model host that samples and judges for a stage, and the ids of the stage's models on it.</summary>
 /// <param name="Policy">The model in training.</param>
 /// <param name="Initial">The model that it started from: reference, and judge.</param>
-/// <param name="Feedback">What judges or rewards samples.</param>
+/// <param name="Feedback">The judge or reward model.</param>
 [GenerateSerializer, Immutable, Alias("sj.StageHost")]
 public sealed record StageHost([property: Id(0)] string Name, [property: Id(1)] string Policy, [property: Id(2)] string Initial,
     [property: Id(3)] string Feedback);
@@ -165,17 +174,17 @@ public sealed record StageHost([property: Id(0)] string Name, [property: Id(1)] 
 [GenerateSerializer, Immutable, Alias("sj.WeightsPart")]
 public sealed record WeightsPart([property: Id(0)] byte[] Bytes, [property: Id(1)] int Of);
 
-/// <summary>A step that the device has before it.</summary>
-/// <param name="PolicyVersion">The policy's version once it is made.</param>
-/// <param name="Others">Other hosts that were to compute shards of its gradient, each with why it failed, or null.</param>
+/// <summary>A step that is queued on the device.</summary>
+/// <param name="PolicyVersion">The policy's version after the step.</param>
+/// <param name="Others">The other hosts that were given shards of the gradient, each with the reason why it failed, or null.</param>
 [GenerateSerializer, Immutable, Alias("sj.StepBegun")]
 public sealed record StepBegun([property: Id(0)] int Step, [property: Id(1)] long PolicyVersion,
     [property: Id(2)] IReadOnlyDictionary<string, string?> Others);
 
 /// <summary>What a call of the trainer has done.</summary>
 /// <param name="Step">The last step made.</param>
-/// <param name="Steps">That the stage makes, as it stands: an alarm may end it early.</param>
-/// <param name="Alarm">What there is to say of the one that was raised in the stage; null while none is.</param>
+/// <param name="Steps">The number of steps that the stage will make. An alarm may end it early.</param>
+/// <param name="Alarm">Describes the alarm that the stage has raised; null if it has raised none.</param>
 [GenerateSerializer, Immutable, Alias("sj.StepOutcome")]
 public sealed record StepOutcome(
     [property: Id(0)] int Step,

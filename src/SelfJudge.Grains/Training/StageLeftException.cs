@@ -1,5 +1,4 @@
 namespace SelfJudge.Grains.Training;
 
-/// <summary>A trainer has not, or no longer, the stage that it is asked about: as one that takes the place of another, whose silo has
-/// died.</summary>
+/// <summary>The trainer does not have the requested stage open, for example because it replaces a trainer whose silo has died.</summary>
 public sealed class StageLeftException(string message) : Exception(message);

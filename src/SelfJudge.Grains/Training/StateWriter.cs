@@ -9,13 +9,15 @@ public interface IOwnedState
     string Owner { get; set; }
 }
 
-/// <summary>Writes the state of grains on which runs depend. In a cluster that outlives its silos, a store that is away is waited for: what
-/// a run does meanwhile is in its folder.</summary>
+/// <summary>
+/// Writes the state of grains on which runs depend. In a cluster that outlives its silos, it waits for a store that is away. A run keeps
+/// its progress in its folder meanwhile.
+/// </summary>
 public sealed partial class StateWriter(bool waits, TimeProvider time, ILogger<StateWriter> logger)
 {
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
-    /// <summary>Writes what the state is now, or by then.</summary>
+    /// <summary>Writes the state as it is when the write succeeds.</summary>
     /// <exception cref="InconsistentStateException">Another activation has written since, and takes this one's place.</exception>
     public async Task Write<T>(IPersistentState<T> state, IGrainContext writer)
         where T : IOwnedState
@@ -45,7 +47,7 @@ public sealed partial class StateWriter(bool waits, TimeProvider time, ILogger<S
         }
     }
 
-    // A store that was frozen may have written and could not say so; then it refuses what is written next.
+    // A frozen store may have written the state without confirming it, and then refuses the next write.
     private static async Task<bool> IsOurs<T>(IPersistentState<T> state)
         where T : IOwnedState
     {
@@ -56,7 +58,7 @@ public sealed partial class StateWriter(bool waits, TimeProvider time, ILogger<S
         return owner == wanted.Owner;
     }
 
-    // Why, the storage provider has logged.
+    // The storage provider has logged the reason.
     [LoggerMessage(Level = LogLevel.Warning, Message = "the state of {Grain} could not be written, and is written again and again")]
     private partial void LogUnwritten(GrainId grain);
 }

@@ -8,7 +8,7 @@ namespace SelfJudge.Grains.Training;
 
 public sealed partial class TrainerGrain
 {
-    // The gradient of a step, by this host and others that have the stage's models. What became of these is noted.
+    // Computes a step's gradient on this host and on others that have the stage's models, and records which of those failed.
     private async Task<PreferenceObjective> Gather(PreferenceObjective step, StageTraining stage, IReadOnlyList<StageHost> others,
         Dictionary<string, string?> computing, CancellationToken cancellation)
     {
@@ -26,7 +26,7 @@ public sealed partial class TrainerGrain
             return gradient;
         }
 
-        // A shard may take any time. Another host is late only when this one has had nothing to do for long.
+        // A shard may take any time. Another host counts as late only when this host has been idle for long.
         async Task<ShardGradient> UnlessLate(Task<ShardGradient> other)
         {
             while (true)
@@ -53,7 +53,7 @@ public sealed partial class TrainerGrain
                 computing[on.Name] = null;
                 return gradient;
             }
-#pragma warning disable CA1031 // Whatever it is, the other hosts do its work.
+#pragma warning disable CA1031 // Whatever the failure, the other hosts do this host's work.
             catch (Exception e) when (!cancellation.IsCancellationRequested)
 #pragma warning restore CA1031
             {
@@ -67,7 +67,7 @@ public sealed partial class TrainerGrain
         };
     }
 
-    // Calls interleave at every wait.
+    // Calls interleave at every await, so the stage may have been closed.
     private void CheckOpen(StageTraining stage)
     {
         if (_at.Epoch != stage.Epoch)

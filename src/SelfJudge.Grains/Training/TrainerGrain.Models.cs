@@ -8,7 +8,7 @@ namespace SelfJudge.Grains.Training;
 
 public sealed partial class TrainerGrain
 {
-    // Folders whose files other hosts may have, each with what it held when it was asked for first in this stage.
+    // The folders whose files other hosts may fetch, each with its contents at the first request in this stage.
     private readonly Dictionary<string, Task<ModelFiles>> _offered = new(StringComparer.Ordinal);
 
     public async Task<StageModels> ModelsOf(StageAssignment stage, string id)

@@ -2,8 +2,9 @@ using SelfJudge.Runs.Stages;
 
 namespace SelfJudge.Grains.Training;
 
-/// <summary>How a stage is opened: one call after another, since a run that comes to life on another silo may ask while what it asked for
-/// before is still being loaded.</summary>
+/// <summary>
+/// Opens stages one call at a time. A run that is activated on another silo may call again while its earlier call is still loading.
+/// </summary>
 public sealed partial class TrainerGrain
 {
     private Task _opening = Task.CompletedTask;
@@ -47,8 +48,7 @@ public sealed partial class TrainerGrain
             Feedback = stage.Feedback.Kind,
             Epoch = stage.Epoch,
         };
-        // Files that came from elsewhere may be ahead of this cluster. If they are deleted, the next epoch is to be a higher one all
-        // the same.
+        // Files that came from elsewhere may have a higher epoch than this cluster. The next epoch must exceed it even if they are deleted.
         if (opening.Epoch > state.State.Epoch + 1)
         {
             state.State.Epoch = opening.Epoch - 1;

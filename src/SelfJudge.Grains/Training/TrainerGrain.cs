@@ -18,8 +18,8 @@ using SelfJudge.Runs.Stages;
 namespace SelfJudge.Grains.Training;
 
 /// <summary>
-/// The learner of a run. It gathers the triplets of a step from the stream, makes the step on its silo's model host,
-/// and acknowledges to the prompts what is on disk. It writes under an epoch: of two activations, the later one writes.
+/// The learner of a run. It gathers a step's triplets from the stream, makes the step on its silo's model host, and acknowledges the
+/// prompts once the step is on disk. It writes under an epoch, so only the later of two activations can write.
 /// </summary>
 [Reentrant, OnModelHost, Immovable, GrainType("trainer"), ImplicitStreamSubscription(TripletStream.Namespace)]
 public sealed partial class TrainerGrain(
@@ -29,12 +29,12 @@ public sealed partial class TrainerGrain(
 {
     private LearnerState _at = LearnerState.Closed;
     private (StageTraining Stage, TripletInbox Inbox)? _open;
-    private TaskCompletionSource _changed = new(); // whoever waits for triplets looks again
+    private TaskCompletionSource _changed = new(); // wakes the call that waits for triplets
     private Task _acknowledging = Task.CompletedTask;
     private Task _stepping = Task.CompletedTask;
     private Task _leaving = Task.CompletedTask;
     private Task<StepOutcome>? _outcome; // of the step begun last
-    private (long Version, Task<TrainedWeights> Weights)? _published; // what other hosts asked for last
+    private (long Version, Task<TrainedWeights> Weights)? _published; // the weights that other hosts asked for last
 
     private string Run => this.GetPrimaryKeyString();
     private (StageTraining Stage, TripletInbox Inbox) Open => _open ?? throw new StageLeftException($"run {Run} has no open stage");
@@ -50,7 +50,7 @@ public sealed partial class TrainerGrain(
     {
         if (silo.Equals(GrainContext.Address.SiloAddress))
             return true;
-        // It moves when no call is under way, and one may wait for triplets whose prompts, like its caller, were on a silo that died.
+        // The grain moves only when no call is under way. A call may still wait for triplets whose prompts died with its caller's silo.
         await LeaveStage();
         MigrateOnIdle();
         return false;
@@ -98,13 +98,13 @@ public sealed partial class TrainerGrain(
         if (stage.Stage.Optimizer.Shards > 1 && learned.Objective is PreferenceObjective objective)
         {
             var gathering = Gather(objective, stage, others, computing, cancellation);
-            _stepping = gathering; // the stage is closed behind it
+            _stepping = gathering; // closing the stage waits for this
             learned = learned with { Objective = await gathering };
             CheckOpen(stage);
         }
         var (version, training) = stage.BeginOnTriplets(learned, NewDuplicates(inbox));
         _outcome = End();
-        // Asked for before the next samples are, the weights are there when the other hosts want them.
+        // Request the weights before the next samples, so that they are ready when the other hosts ask.
         if (_published is not null)
             _published = (version, host.WeightsAsync(stage.Policy));
         return new StepBegun(step, version, computing);
@@ -139,7 +139,7 @@ public sealed partial class TrainerGrain(
     {
         _ = OpenedIn(epoch);
         await _acknowledging;
-        // The last step's may have come again since.
+        // Triplets of the last step may have arrived again since.
         var (stage, inbox) = Open;
         stage.Count(TripletCounts.None with { DuplicatesDropped = NewDuplicates(inbox) });
         var summary = await stage.Finish();
@@ -193,7 +193,7 @@ public sealed partial class TrainerGrain(
 
     public async Task Receive(TripletBatch batch)
     {
-        // Without an open stage nothing is kept and nothing acknowledged: the prompt sends it again.
+        // Without an open stage the trainer neither keeps nor acknowledges a batch, so the prompt sends it again.
         if (_open is not (var stage, var inbox))
             return;
         var arrival = inbox.Add(batch);
@@ -205,7 +205,7 @@ public sealed partial class TrainerGrain(
 
     private async Task AllHandedOver(int step, int prompts, long epoch, TripletInbox inbox, CancellationToken cancellation)
     {
-        // Counted in looks: a machine that slept has not looked.
+        // Count checks instead of time, so that the time in which a machine slept does not count.
         const int Looks = 10;
         for (var looks = 0; _at.HasToWait(epoch, inbox.Arrived(step));)
             try
@@ -230,7 +230,7 @@ public sealed partial class TrainerGrain(
         changed.TrySetResult();
     }
 
-    // A stage is closed behind the step that is under way: what has been trained is logged.
+    // Closing waits for the step that is under way, so that everything trained is logged.
     private async Task Close(StageTraining stage)
     {
         await _stepping.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
@@ -258,7 +258,7 @@ public sealed partial class TrainerGrain(
         await Task.WhenAll(batches.Select(Acknowledge));
     }
 
-    // A prompt that does not hear it sends its triplets again, and is told again.
+    // A prompt that misses the acknowledgement resends its triplets and is acknowledged again.
     private async Task Acknowledge(TripletBatch batch)
     {
         try
@@ -282,7 +282,7 @@ public sealed partial class TrainerGrain(
     private partial void LogUnacknowledged(Exception e, string run, string prompt);
 }
 
-/// <summary>What outlives a trainer's activation: how many there have been.</summary>
+/// <summary>The state that outlives a trainer's activation: the count of its openings.</summary>
 [GenerateSerializer, Alias("sj.TrainerState")]
 public sealed class TrainerState : IOwnedState
 {
@@ -295,12 +295,14 @@ public sealed class TrainerState : IOwnedState
 /// <summary>How the trainer waits.</summary>
 public sealed record TrainerGrainOptions
 {
-    /// <summary>For so long a call trains on data before it reports.</summary>
+    /// <summary>A call trains on data for this long before it reports.</summary>
     public TimeSpan CallLength { get; init; } = TimeSpan.FromSeconds(0.5);
 
-    /// <summary>For so long a step waits for the triplets of all its prompts. The run asks again while they are still at work.</summary>
+    /// <summary>A step waits this long for the triplets of all its prompts. The run calls again if they are still at work.</summary>
     public TimeSpan TripletTimeout { get; init; } = TimeSpan.FromMinutes(10);
 
-    /// <summary>Once its own host has no shard of a gradient left, it waits so long for another host's, then computes it.</summary>
+    /// <summary>
+    /// When its own host has no shard of a gradient left, the trainer waits this long for another host's shard and then computes it itself.
+    /// </summary>
     public TimeSpan GradientTimeout { get; init; } = TimeSpan.FromMinutes(10);
 }

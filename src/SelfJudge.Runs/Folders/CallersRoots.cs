@@ -7,10 +7,11 @@ using SelfJudge.Preferences.Templates;
 namespace SelfJudge.Runs.Folders;
 
 /// <summary>
-/// Where the files and folders lie that callers may name to a silo: runs below one folder, and what is only read below that or another.
-/// What counts is where a path really leads, and where links below it lead. Nor do they say where a key goes that the silo has.
+/// Restricts the paths that callers may name to a silo. Runs must lie below one folder, and files that are only read below that or a second
+/// one. The check follows links, including links below a named folder. Callers also cannot choose the address to which the silo sends a
+/// key.
 /// </summary>
-/// <param name="runs">The only place where something is written for a caller.</param>
+/// <param name="runs">The only folder in which the silo writes for a caller.</param>
 /// <param name="models">Models, data and templates.</param>
 public sealed class CallersRoots(string runs, string models)
 {
@@ -19,20 +20,20 @@ public sealed class CallersRoots(string runs, string models)
     /// <summary>Where runs are made.</summary>
     internal string Runs => _runs;
 
-    /// <summary>Behind the name of a key's variable, that of the one with the address for which it is.</summary>
+    /// <summary>Appended to the name of a key's variable, this names the variable with the only address that may receive the key.</summary>
     private const string AddressSuffix = "_ADDRESS";
 
-    /// <exception cref="UnauthorizedAccessException">The folder of the run, or something that its recipe names, lies elsewhere; or a judge
-    /// is to have a key that is not for it.</exception>
+    /// <exception cref="UnauthorizedAccessException">The run's folder or a path in its recipe lies outside the roots, or a judge would
+    /// receive a key that is meant for another address.</exception>
     /// <exception cref="RecipeException">The recipe cannot be read.</exception>
     public void Check(RunRequest run)
     {
         Check("the run's folder", run.Folder, [_runs]);
-        // Before the recipe's own checks, which open templates.
+        // This runs before the recipe's own checks, because those open templates.
         var recipe = RecipeFile.ParseUnchecked(run.Recipe, "recipe");
         foreach (var (key, path) in RecipePaths.Of(recipe))
             Check($"recipe: {key}", path, [_runs, _models]);
-        // Any variable of the silo's could be named, and any address.
+        // Otherwise a recipe could send any of the silo's variables to any address.
         foreach (var judge in recipe.Judge.Endpoints)
             if (judge.KeyEnv is { } key && Environment.GetEnvironmentVariable(key + AddressSuffix) != judge.Address)
                 throw new UnauthorizedAccessException($"recipe: judge.endpoints: {judge.Name}: this silo sends what {key} holds to that "

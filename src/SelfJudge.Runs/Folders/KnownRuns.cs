@@ -3,7 +3,7 @@ namespace SelfJudge.Runs.Folders;
 /// <summary>Finds runs: below a folder, and by the notes that consoles leave in their user's state folder, one file for each.</summary>
 public static class KnownRuns
 {
-    // Far enough for a stage of a seed of 'reproduce' under runs/.
+    // Deep enough to find a stage of a seed of 'reproduce' under runs/.
     private const int Depth = 3;
 
     private static readonly EnumerationOptions NoLinks = new() { AttributesToSkip = FileAttributes.ReparsePoint | FileAttributes.Hidden };
@@ -23,7 +23,7 @@ public static class KnownRuns
         }
     }
 
-    /// <summary>Those that were noted and are still there.</summary>
+    /// <summary>The noted runs that still exist.</summary>
     public static IEnumerable<RunFolder> Noted() => !Directory.Exists(Notes) ? []
         : Directory.GetFiles(Notes).Select(File.ReadAllText).Where(Path.IsPathRooted).SelectMany(path => Below(path, 0));
 

@@ -3,7 +3,7 @@ using SelfJudge.Preferences.Recipes;
 
 namespace SelfJudge.Runs.Folders;
 
-/// <summary>The recipes of the runs that this process was asked for last, each parsed once.</summary>
+/// <summary>Caches the recipes of this process's most recent runs, so that each is parsed once.</summary>
 internal static class RequestedRecipes
 {
     private const int Kept = 16;
@@ -11,8 +11,8 @@ internal static class RequestedRecipes
     private static readonly Lock Lock = new();
     private static readonly List<(string Text, Recipe Recipe)> Parsed = [];
 
-    /// <summary>The recipe of a run that is being executed, parsed where this process has not met it yet.</summary>
-    /// <exception cref="RecipeException">It is wrong.</exception>
+    /// <summary>The recipe of a run that is being executed. It is parsed if it is not in the cache.</summary>
+    /// <exception cref="RecipeException">The recipe is wrong.</exception>
     public static Recipe Of(RunRequest request)
     {
         lock (Lock)
@@ -21,7 +21,7 @@ internal static class RequestedRecipes
         return Check(request);
     }
 
-    /// <summary>The request at the revision of the run that its folder holds already, if that is an earlier one.</summary>
+    /// <summary>Lowers the request's revision to that of the run already in its folder, if that one is earlier.</summary>
     /// <exception cref="RecipeException">The request's recipe or the folder's is wrong.</exception>
     public static RunRequest AsBegun(RunRequest request)
     {
@@ -32,8 +32,9 @@ internal static class RequestedRecipes
         return begun < asked.Revision ? request with { Recipe = RecipeFile.Render(asked with { Revision = begun }) } : request;
     }
 
-    /// <summary>The recipe of a run that is to begin, parsed and checked anew: what it names may be another thing by now.</summary>
-    /// <exception cref="RecipeException">It is wrong, or names something by a path that means something else in every process.</exception>
+    /// <summary>Parses and checks the recipe of a starting run again, because the files that it names may have changed.</summary>
+    /// <exception cref="RecipeException">The recipe is wrong, or has a relative path, which means something else in every
+    /// process.</exception>
     public static Recipe Check(RunRequest request)
     {
         var recipe = RecipeFile.Parse(request.Recipe, "recipe");

@@ -5,20 +5,20 @@ using SelfJudge.Preferences.Recipes;
 
 namespace SelfJudge.Runs.Folders;
 
-/// <summary>Where everything lies in a run's folder.</summary>
+/// <summary>The paths in a run's folder.</summary>
 public sealed record RunFolder(string Path)
 {
-    /// <summary>How people call the run.</summary>
+    /// <summary>The run's name for users.</summary>
     public string Name => RunId.NameOf(Path);
 
-    /// <summary>What the run is to a cluster.</summary>
+    /// <summary>The run's id in a cluster.</summary>
     public string Id => RunId.Of(Path);
 
     public string Marker => In("run.json");
     public string Recipe => In("recipe.yaml");
     public string Metrics => In("metrics.jsonl");
     public string Checkpoints => In("checkpoints");
-    /// <summary>What the run went on from by itself.</summary>
+    /// <summary>The interruptions after which the run continued by itself.</summary>
     public string Interruptions => In("interruptions.jsonl");
     /// <summary>Which model hosts did what.</summary>
     public string Hosts => In("hosts.jsonl");
@@ -34,7 +34,7 @@ public sealed record RunFolder(string Path)
     public string Result => In("result.json");
     public string Report => In("report.html");
 
-    /// <summary>Where the process that executes the run says how to reach it.</summary>
+    /// <summary>Says how to reach the process that executes the run.</summary>
     public string Address => In("silo.json");
 
     /// <summary>Held by the process that executes the run.</summary>
@@ -48,14 +48,16 @@ public sealed record RunFolder(string Path)
         stage != recipe.Stages[^1] ? Within(Stages, stage.Name)
         : In(recipe.AdapterOf(stage) is null || HasAdapterAsFinal ? "final" : "adapter");
 
-    // As runs of format 0 left an adapter that their last stage had trained on.
+    // Runs of format 0 wrote an adapter that their last stage trained further into final/.
     private bool HasAdapterAsFinal => File.Exists(System.IO.Path.Combine(In("final"), "adapter_config.json"));
 
-    /// <summary>What a preference stage trained on last, and how likely it is under the stage's final policy and its reference; beside the
-    /// stage's model.</summary>
+    /// <summary>
+    /// The pairs that a preference stage trained on last, with their likelihood under its final policy and its reference. The file lies
+    /// beside the stage's model.
+    /// </summary>
     public string LastStepOf(Recipe recipe, StageRecipe stage) => BesideModel(recipe, stage, "last-step.jsonl");
 
-    /// <summary>What a stage's model, as a judge, made of every held-out pair; beside the stage's model.</summary>
+    /// <summary>How a stage's model judged every held-out pair. The file lies beside the stage's model.</summary>
     public string JudgedPairsOf(Recipe recipe, StageRecipe stage) => BesideModel(recipe, stage, "judged-pairs.jsonl");
 
     private string BesideModel(Recipe recipe, StageRecipe stage, string name) =>
@@ -64,8 +66,7 @@ public sealed record RunFolder(string Path)
     /// <summary>TensorBoard's series of a stage.</summary>
     public string SeriesOf(string stage) => Within(TensorBoard, stage);
 
-    /// <summary>Something that an execution made in the folder, by its name; null where there has been none, but that it was made ready for
-    /// one.</summary>
+    /// <summary>The name of an entry that an execution made in the folder; null if the folder was at most prepared for one.</summary>
     public string? FindRemnant() => !Directory.Exists(Path) ? null
         : Directory.EnumerateFileSystemEntries(Path).Select(e => System.IO.Path.GetFileName(e)).Order(StringComparer.Ordinal)
             .FirstOrDefault(e => !AtomicFolder.IsTemporary(e) && !IsUsersLog(e)
@@ -76,7 +77,7 @@ public sealed record RunFolder(string Path)
     internal static bool IsUsersLog(string path) => System.IO.Path.GetExtension(path) is ".log" or ".out" or ".err"
         || System.IO.Path.GetFileName(path) is "log" or "log.txt" or "out.txt" or "output.txt" or "stdout.txt" or "stderr.txt";
 
-    // Whoever checked the name, or not: what is written and deleted there stays there.
+    // Checks the name again, so that writing and deleting never leave the folder.
     private static string Within(string folder, string name) =>
         name is "" or "." or ".." || name.AsSpan().IndexOfAny(System.IO.Path.GetInvalidFileNameChars()) >= 0
             || name.Contains('\\', StringComparison.Ordinal)

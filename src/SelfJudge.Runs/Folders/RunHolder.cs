@@ -4,10 +4,10 @@ using System.Text.Json;
 namespace SelfJudge.Runs.Folders;
 
 /// <summary>Who executes a run, as its folder says.</summary>
-/// <param name="Pages">Of the process that does; null where a cluster does, or it has none yet.</param>
+/// <param name="Pages">The pages of the executing process; null if a cluster executes the run, or the process has none yet.</param>
 public sealed record RunHolder(bool IsCluster, Uri? Pages)
 {
-    /// <summary>Null where nobody does.</summary>
+    /// <summary>Null if nobody executes the run.</summary>
     public static RunHolder? Of(RunFolder folder)
     {
         if (!File.Exists(folder.Address) || File.Exists(folder.Result))

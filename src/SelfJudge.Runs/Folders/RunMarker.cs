@@ -6,8 +6,7 @@ using SelfJudge.Modeling.Files;
 namespace SelfJudge.Runs.Folders;
 
 /// <summary>
-/// <c>run.json</c>, by which a folder is known as ours. A run replaces what lies in its folder: in one that is neither
-/// marked nor empty it would replace its user's files, so there is none made there.
+/// <c>run.json</c> marks a folder as ours. A run replaces files in its folder, so it refuses a folder that is neither marked nor empty.
 /// </summary>
 public static class RunMarker
 {
@@ -24,12 +23,12 @@ public static class RunMarker
         RespectRequiredConstructorParameters = true
     };
 
-    // What a process may have left in an empty folder before it came to mark it.
+    // Files that a process may have left in an empty folder before it wrote the marker.
     private static readonly string[] Traces = ["run.lock", "silo.json"];
 
     private sealed record Content(string Selfjudge, int Version);
 
-    /// <summary>Makes a folder ours. One that is ours already stays as it is.</summary>
+    /// <summary>Marks a folder as ours. A folder that is already marked stays unchanged.</summary>
     /// <exception cref="RunFolderException">It belongs to somebody else, or is of another kind.</exception>
     public static void Claim(RunFolder folder, string kind)
     {
@@ -83,7 +82,7 @@ public static class RunMarker
             .Where(e => !Traces.Contains(Path.GetFileName(e)) && !AtomicFolder.IsTemporary(e) && !RunFolder.IsUsersLog(e))
             .Order(StringComparer.Ordinal);
 
-    // Marks came late: before them a run's folder was known by its recipe and its lock, one of runs by its lock and what it held.
+    // Early versions wrote no marker. Their run folders are recognized by recipe and lock, and folders of runs by lock and contents.
     private static bool IsOfEarlierVersion(RunFolder folder, string kind) => kind == Run
         ? File.Exists(folder.Lock) && File.Exists(folder.Recipe)
         : Directory.Exists(folder.Path) && Directory.EnumerateDirectories(folder.Path).Any(d => Path.GetFileName(d) switch

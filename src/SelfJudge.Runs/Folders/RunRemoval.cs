@@ -12,7 +12,7 @@ public sealed class RunRemoval
     private readonly RunFolder _run;
     private readonly List<string> _paths;
 
-    /// <param name="keepsResult">Prune: the final model, what it stands on, the figures and the report stay.</param>
+    /// <param name="keepsResult">True to prune: the final model, its base, the figures and the report stay.</param>
     /// <exception cref="RunFolderException">It is no run, is under way, or has no result to keep.</exception>
     public RunRemoval(RunFolder run, bool keepsResult)
     {
@@ -28,7 +28,7 @@ public sealed class RunRemoval
         _paths = [.. WorkingFiles().Concat(keepsResult ? EarlierModels() : Results()).Where(Path.Exists)];
     }
 
-    /// <summary>What that frees on the disk.</summary>
+    /// <summary>The disk space that the removal frees.</summary>
     public long Bytes => _paths.SelectMany(p => Directory.Exists(p) ? Directory.GetFiles(p, "*", AllFiles) : [p])
         .Sum(file => new FileInfo(file).Length);
 

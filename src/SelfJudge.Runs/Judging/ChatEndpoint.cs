@@ -23,13 +23,13 @@ public sealed class ChatEndpoint : DelegatingChatClient
     private const int MaxAnswerBytes = 4 << 20;
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
 
-    // A server that asks for a longer wait has a quota by the day.
+    // A server that asks for a longer wait has a daily quota.
     private static readonly TimeSpan LongestWait = TimeSpan.FromMinutes(10);
 
-    // Where it does not say how long to wait: together longer than a quota by the minute.
+    // The waits if the server names none. Together they outlast a per-minute quota.
     private static readonly int[] QuotaSeconds = [1, 4, 15, 45, 60];
 
-    // One for all: it keeps the connections.
+    // All endpoints share this handler, which keeps the connections.
     private static readonly Bounded Connections = new();
 
     private readonly JudgeEndpoint _endpoint;
@@ -39,7 +39,7 @@ public sealed class ChatEndpoint : DelegatingChatClient
     private ChatEndpoint(IChatClient client, JudgeEndpoint endpoint, Uri address, string? key) : base(client) =>
         (_endpoint, _address, _key) = (endpoint, address, key);
 
-    /// <summary>Says that an endpoint's quota is waited for, in words for a console.</summary>
+    /// <summary>Raised with a message for the console while a judge waits for an endpoint's quota.</summary>
     public static event Action<string>? Waiting;
 
     /// <summary>A judge that asks an endpoint.</summary>
@@ -54,7 +54,7 @@ public sealed class ChatEndpoint : DelegatingChatClient
             throw new ChatEndpointException(
                 $"the judge at {endpoint.Address}: there is no environment variable {endpoint.KeyEnv}, or it is empty");
         var address = new Uri(endpoint.Address);
-        // How long an answer may take is the pipeline's to say.
+        // The pipeline sets the time limit for an answer.
         var transport = new HttpClientPipelineTransport(
             new HttpClient(new EndpointDialect(Connections), disposeHandler: false) { Timeout = Timeout.InfiniteTimeSpan });
         // The library insists on a key; a server that asks for none takes any.
@@ -116,7 +116,7 @@ public sealed class ChatEndpoint : DelegatingChatClient
         e is JsonException ? "it is not the JSON of one"
             : string.Join(' ', e.Message.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries));
 
-    /// <summary>Answers without end are not read to the end of memory.</summary>
+    /// <summary>Limits the size of an answer, so that an endless one cannot fill the memory.</summary>
     private sealed class Bounded() : DelegatingHandler(new SocketsHttpHandler { AllowAutoRedirect = false })
     {
         protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
@@ -135,10 +135,10 @@ public sealed class ChatEndpoint : DelegatingChatClient
         }
     }
 
-    /// <summary>Too many requests and failing servers are asked again, ever later; where nobody listens, it is said at once.</summary>
+    /// <summary>Retries with growing pauses after rate limits and server errors. Fails at once if nobody listens at the address.</summary>
     private sealed class Patient() : ClientRetryPolicy(Retries)
     {
-        // Requests that are under way together wait alike, and one of them says so.
+        // Concurrent requests wait equally long, and only one of them reports it.
         private readonly ConcurrentDictionary<TimeSpan, bool> _told = [];
 
         protected override TimeSpan GetNextDelay(PipelineMessage message, int tryCount)

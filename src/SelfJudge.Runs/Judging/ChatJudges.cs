@@ -5,14 +5,13 @@ using SelfJudge.Preferences.Recipes;
 namespace SelfJudge.Runs.Judging;
 
 /// <summary>
-/// The judges of a silo's runs that are no models on its host, by the ids that requests call them by: the oracle, and chat
-/// endpoints.
+/// Holds the judges of a silo's runs that are not models on its host (the oracle and chat endpoints), by the ids that requests use.
 /// </summary>
 public sealed class ChatJudges
 {
     private readonly ConcurrentDictionary<string, ChatJudge> _open = new(StringComparer.Ordinal);
 
-    /// <summary>Makes an endpoint ready to judge. Opened again, it is the one that is open.</summary>
+    /// <summary>Makes an endpoint ready to judge. Opening it again has no effect.</summary>
     /// <exception cref="ChatEndpointException">The environment variable of its key is not set.</exception>
     public void Open(string id, JudgeEndpoint endpoint)
     {
@@ -24,7 +23,7 @@ public sealed class ChatJudges
     public IPairJudge? Find(string id) =>
         id == JudgeSource.Oracle.Id ? JudgeCatalog.OpenExternal(JudgeSource.Oracle) : _open.GetValueOrDefault(id);
 
-    /// <summary>Closes a run's.</summary>
+    /// <summary>Closes the judges of a run.</summary>
     public void CloseAll(string runId)
     {
         foreach (var id in _open.Keys.Where(k => k.StartsWith(runId + "/", StringComparison.Ordinal)))

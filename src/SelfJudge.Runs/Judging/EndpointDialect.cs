@@ -45,7 +45,7 @@ internal sealed partial class EndpointDialect(HttpMessageHandler connections) : 
         }
     }
 
-    // The library reads no completion whose finish reason it does not know.
+    // The library cannot read a completion with an unknown finish reason.
     private static string WithKnownFinish(string completion)
     {
         try

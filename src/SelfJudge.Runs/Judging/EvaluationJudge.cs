@@ -2,8 +2,8 @@ using SelfJudge.Preferences.Recipes;
 
 namespace SelfJudge.Runs.Judging;
 
-/// <summary>Who compares a run's policies, by its recipe, and what is to be said of it.</summary>
-/// <param name="Description">How reports call it.</param>
+/// <summary>The judge that compares a run's policies according to its recipe, with its description.</summary>
+/// <param name="Description">Its name in reports.</param>
 /// <param name="IsIndependent">Whether it had no part in training the policies.</param>
 internal sealed record EvaluationJudge(JudgeRef Judge, string Name, string Description, bool IsIndependent)
 {
@@ -20,7 +20,7 @@ internal sealed record EvaluationJudge(JudgeRef Judge, string Name, string Descr
             JudgeRef.Oracle => Say(judge.Name, $"the world's gold oracle{(trains ? too : ", which training never asks")}", !trains),
             JudgeRef.Endpoint { At: var endpoint } => Say(judge.Name, $"{endpoint.Model} at {endpoint.Address}{too}", !trains),
             JudgeRef.Folder => Say(judge.Name, $"{judge.Name}{too}", !trains),
-            // Whatever stage it is, its policies descend from the same model, or were trained by its verdicts.
+            // Whichever stage judges, the policies descend from the same model or were trained on its verdicts.
             JudgeRef.Stage => Say(judge.Name, $"{judge.Name}, the model's own judge; not independent", false),
             _ => Say(recipe.Model.Path ?? judge.Name, $"{judge.Called}, the model's own judge; not independent", false),
         };

@@ -5,13 +5,15 @@ using SelfJudge.World;
 
 namespace SelfJudge.Runs.Judging;
 
-/// <summary>Wire types to a model host's, and the way to call a host that may be busy.</summary>
+/// <summary>Converts wire types to a model host's types, and calls a host that may be busy.</summary>
 internal static class HostCalls
 {
     private const int Attempts = 8;
 
-    /// <summary>Tries again, ever later, while the host's queue is full. After eight refusals, some thirteen seconds, the refusal is the
-    /// caller's.</summary>
+    /// <summary>
+    /// Retries with growing pauses while the host's queue is full. After eight refusals, about thirteen seconds, it throws the refusal to
+    /// the caller.
+    /// </summary>
     public static async Task<T> WithBackOff<T>(TimeProvider time, Func<Task<T>> call, CancellationToken cancellation)
     {
         for (var attempt = 1; ; attempt++)

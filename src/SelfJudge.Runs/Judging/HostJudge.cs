@@ -27,7 +27,7 @@ internal static class HostJudge
                 prompts.Add(encoder.EncodeJudge(template, template.Context(prompt), first, second));
                 prompts.Add(encoder.EncodeJudge(template, template.Context(prompt), second, first));
             }
-        // A cohort counts its members: the request is made even where nothing is left to judge.
+        // A cohort counts its members, so send the request even if nothing is left to judge.
         var probabilities = prompts.Count == 0 && cohort is null ? []
             : await HostCalls.WithBackOff(host.Time, () => host.JudgeAsync(model, prompts, cohort, cancellation), cancellation);
         var judged = new Queue<Verdict>(probabilities.Chunk(2 * templates.Count).Select(chunk =>

@@ -9,9 +9,10 @@ using SelfJudge.World;
 
 namespace SelfJudge.Runs.Judging;
 
-/// <summary>What a judge stands for: one that answers by itself, or models of ours.</summary>
-/// <param name="Id">What requests to a model host call it by.</param>
-/// <param name="Models">What a host loads to have it, in order, the judge last; none where it is no model, or is loaded.</param>
+/// <summary>Says what a judge is: an external one, or models of ours.</summary>
+/// <param name="Id">Its id in requests to a model host.</param>
+/// <param name="Models">The models that a host loads for it, in order, with the judge last. Empty if the judge is not a model or is already
+/// loaded.</param>
 public sealed record JudgeSource(string Id, IReadOnlyList<ModelReference> Models, JudgeEndpoint? Endpoint = null)
 {
     public static JudgeSource Oracle { get; } = new(JudgeRef.Oracle.Word, []);
@@ -22,9 +23,9 @@ public sealed record JudgeSource(string Id, IReadOnlyList<ModelReference> Models
 /// <summary>Opens judges: in training, evaluation, comparison and dry run alike.</summary>
 public static class JudgeCatalog
 {
-    /// <summary>What a judge that a run's recipe names stands for.</summary>
+    /// <summary>Resolves a judge that a run's recipe names.</summary>
     /// <param name="policy">The id of the model in training, where there is one.</param>
-    /// <exception cref="CheckpointException">It is an adapter that does not say what it stands on.</exception>
+    /// <exception cref="CheckpointException">The judge is an adapter that does not name its base model.</exception>
     public static JudgeSource Of(JudgeRef judge, string runId, Recipe recipe, RunFolder folder, string? policy = null) => judge switch
     {
         JudgeRef.Oracle => JudgeSource.Oracle,
@@ -35,10 +36,10 @@ public static class JudgeCatalog
         _ => OfModels(RunModels.Chain(runId, recipe, folder, null)),
     };
 
-    /// <summary>The last of some models, which stands on the others, as a judge.</summary>
+    /// <summary>Makes a judge of the last model of a chain; the others are its base.</summary>
     public static JudgeSource OfModels(IReadOnlyList<ModelReference> chain) => new(chain[^1].Id, chain);
 
-    /// <summary>One that answers by itself, ready to be asked; null for a model.</summary>
+    /// <summary>Opens an external judge; null if the judge is a model.</summary>
     /// <exception cref="ChatEndpointException">The environment variable of an endpoint's key is not set.</exception>
     public static IPairJudge? OpenExternal(JudgeSource source) =>
         source.Endpoint is { } endpoint ? ChatEndpoint.Judge(endpoint) : source.IsModel ? null : OracleJudge.Instance;
@@ -52,7 +53,7 @@ public static class JudgeCatalog
         return source.Id;
     }
 
-    // Under the run's name, so that it is freed with the run's own models.
+    // The ids begin with the run's id, so that these models are freed with the run's own.
     private static IReadOnlyList<ModelReference> FolderChain(string runId, Recipe recipe, RunFolder run, string folder)
     {
         string IdOf(string path) => $"{runId}/named/{RecipePaths.Absolute(path)}";

@@ -9,14 +9,15 @@ using SelfJudge.Runs.Logs;
 namespace SelfJudge.Runs.Judging;
 
 /// <summary>A judge measured on held-out pairs.</summary>
-/// <param name="Figures">By the names under which they are logged.</param>
-/// <param name="Correct">Pair by pair: 1 where it prefers the better response, 0 where the other, one half where neither.</param>
+/// <param name="Figures">The figures, by the names under which they are logged.</param>
+/// <param name="Correct">For each pair: 1 if the judge prefers the better response, 0 if it prefers the other, and one half if
+/// neither.</param>
 internal sealed record MeasuredJudge(IReadOnlyDictionary<string, double> Figures, IReadOnlyList<double> Correct);
 
 /// <summary>Figures of a judge by the names under which they are logged.</summary>
 internal static class JudgeMetrics
 {
-    /// <summary>What the figures of single principles are called, before the principle's name.</summary>
+    /// <summary>The prefix of the figures for single principles. The principle's name follows it.</summary>
     public const string AccuracyOf = "judge/accuracy/";
 
     private const string Judging = "judging held-out pairs";
@@ -27,7 +28,7 @@ internal static class JudgeMetrics
         Of(await phase.InBatches(Judging, pairs, batch => HostJudge.Verdicts(host, model,
             [.. batch.Select(p => new Comparison(p.Prompt, p.Chosen, p.Rejected))], templates, null, CancellationToken.None)));
 
-    /// <summary>The same of a judge that is no model of ours; where it names neither response, that counts one half too.</summary>
+    /// <summary>Measures an external judge in the same way. An answer that names neither response also counts one half.</summary>
     public static async Task<MeasuredJudge> Measure(IPairJudge judge, IReadOnlyList<PreferenceExample> pairs) =>
         Of([.. (await Task.WhenAll(pairs.Select(p => judge.Judge(p.Prompt, p.Chosen, p.Rejected, CancellationToken.None))))
             .Select(j => j.Verdict ?? Verdict.Unreadable)]);
@@ -58,8 +59,7 @@ internal static class JudgeMetrics
         }, correct);
     }
 
-    /// <summary>Accuracy of the templates of each principle on that principle's own pairs, by principle; of principles without pairs
-    /// nothing is said.</summary>
+    /// <summary>The accuracy of each principle's templates on that principle's own pairs. Principles without pairs are left out.</summary>
     /// <param name="pairsFor">The pairs of a principle.</param>
     public static async Task<IReadOnlyDictionary<string, double>> MeasureByPrinciple(IModelHost host, string model,
         Func<string, IReadOnlyList<PreferenceExample>> pairsFor, IReadOnlyList<JudgeTemplate> templates, PhaseMeter phase)

@@ -6,10 +6,10 @@ using SelfJudge.Preferences.Templates;
 
 namespace SelfJudge.Runs.Logs;
 
-/// <summary>Triplets as they were written before they had TRL's columns: under other names, and with texts in place of turns.</summary>
+/// <summary>Reads triplets in the old format, whose columns have other names than TRL's and hold texts instead of turns.</summary>
 internal static class EarlierTriplets
 {
-    /// <summary>Whether a line of a journal is one.</summary>
+    /// <summary>Whether a line of a journal has the old format.</summary>
     public static bool IsOne(ReadOnlySpan<byte> line) => line.StartsWith("{\"RunStep\""u8);
 
     /// <summary>The row with today's columns.</summary>

@@ -3,8 +3,10 @@ using SelfJudge.Runs.Folders;
 
 namespace SelfJudge.Runs.Logs;
 
-/// <summary>Which model hosts did what for a run: <c>hosts.jsonl</c>, a line when one begins with it, and again where the
-/// run goes on after an interruption.</summary>
+/// <summary>
+/// Logs which model hosts did what for a run in <c>hosts.jsonl</c>. It writes a line when a host begins a task, and again after an
+/// interruption.
+/// </summary>
 internal sealed class HostLog(RunFolder folder)
 {
     private readonly HashSet<Part> _written = [];

@@ -3,7 +3,7 @@ using SelfJudge.Runs.Folders;
 
 namespace SelfJudge.Runs.Logs;
 
-/// <summary>What a run went on from by itself: <c>interruptions.jsonl</c>, a line each.</summary>
+/// <summary>Logs the interruptions after which a run continued by itself in <c>interruptions.jsonl</c>, one per line.</summary>
 internal static class InterruptionLog
 {
     public static void Write(RunFolder folder, InterruptionResult interruption) =>

@@ -18,7 +18,7 @@ internal static class JsonLines
 {
     private const int BlockSize = 1 << 16;
 
-    /// <summary>By which lines are written and read that ask for nothing else.</summary>
+    /// <summary>The default options for writing and reading lines.</summary>
     public static JsonSerializerOptions Json { get; } = new()
     {
         PropertyNamingPolicy = JsonNamingPolicy.SnakeCaseLower,
@@ -27,8 +27,8 @@ internal static class JsonLines
     };
 
     /// <summary>
-    /// A file that a run appends to, line by line. What is behind the last line break is a line that a crash cut short, or
-    /// that is being written: where it cannot be read, it is left out.
+    /// Reads a file that a run appends to. Text after the last line break is a line that a crash cut short or that is still being written.
+    /// It is left out if it cannot be parsed.
     /// </summary>
     /// <exception cref="InvalidDataException">A whole line cannot be read; the message names file and line.</exception>
     public static IEnumerable<T> ReadLog<T>(string path, Func<ReadOnlyMemory<byte>, T> parse)
@@ -40,12 +40,12 @@ internal static class JsonLines
                 yield return last!;
     }
 
-    /// <summary>A file that was written whole.</summary>
+    /// <summary>Reads a file that was written in one piece.</summary>
     /// <exception cref="InvalidDataException">A line cannot be read; the message names file and line.</exception>
     public static IEnumerable<T> Read<T>(string path, JsonSerializerOptions options) =>
         Lines(path).Select(l => Parse(path, l.Number, l.Line, line => Deserialize<T>(line, options)));
 
-    /// <summary>Adds a line to a short log. One before it that a crash or a full disk cut short gives way.</summary>
+    /// <summary>Appends a line to a short log. It first removes a last line that a crash or a full disk cut short.</summary>
     public static void Append<T>(string path, T value)
     {
         using var file = new FileStream(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.Read);
@@ -88,7 +88,7 @@ internal static class JsonLines
         }
     }
 
-    // By bytes: only so it is known whether a last line has its end. A log that is open for writing may be read.
+    // Reads bytes, because only they show whether the last line is complete. The log may be open for writing.
     private static IEnumerable<(int Number, ReadOnlyMemory<byte> Line, bool IsWhole)> Lines(string path)
     {
         if (!File.Exists(path))

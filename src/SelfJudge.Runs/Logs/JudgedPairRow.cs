@@ -4,9 +4,9 @@ using SelfJudge.Preferences.Data;
 
 namespace SelfJudge.Runs.Logs;
 
-/// <summary>What a stage's model, as a judge, made of a held-out pair: a line of <c>judged-pairs.jsonl</c>.</summary>
+/// <summary>How a stage's model judged a held-out pair: a line of <c>judged-pairs.jsonl</c>.</summary>
 /// <param name="Pair">Its place among the held-out pairs.</param>
-/// <param name="Correct">1 where it prefers the better response, 0 where the other, one half where neither.</param>
+/// <param name="Correct">1 if the model prefers the better response, 0 if it prefers the other, and one half if neither.</param>
 public sealed record JudgedPairRow(int Pair, string Question, double Correct)
 {
     private static readonly JsonSerializerOptions Json = new()

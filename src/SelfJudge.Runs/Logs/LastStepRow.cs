@@ -29,7 +29,7 @@ internal sealed record LastStepRow
     public double RefChosenLogp { get; init; }
     public double RefRejectedLogp { get; init; }
 
-    // What the first release had under the names that now hold turns.
+    // The first release wrote these texts under the names that now hold turns.
     public string PromptText => Prompt[^1].Content;
     public string ChosenText => Chosen[^1].Content;
     public string RejectedText => Rejected[^1].Content;

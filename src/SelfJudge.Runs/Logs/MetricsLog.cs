@@ -25,7 +25,7 @@ public sealed class MetricsLog : IAsyncDisposable
     private readonly Channel<MetricsRow> _toPlot = Channel.CreateUnbounded<MetricsRow>(new UnboundedChannelOptions { SingleReader = true });
     private readonly Task _plotting;
 
-    /// <param name="stage">The stage whose steps are to be logged. Its series is drawn anew; those of earlier stages are whole.</param>
+    /// <param name="stage">The stage whose steps are logged. Its series is rewritten; the series of earlier stages are complete.</param>
     /// <param name="lastRunStep">The last step that is kept.</param>
     public MetricsLog(RunFolder folder, string stage, long lastRunStep)
     {
@@ -36,7 +36,7 @@ public sealed class MetricsLog : IAsyncDisposable
         AtomicFolder.WriteFile(folder.Metrics, string.Concat(kept.Select(r => Line(r) + "\n")));
         Earlier = [.. kept.Where(r => r.Stage == stage)];
         _lines = new StreamWriter(folder.Metrics, append: true) { AutoFlush = true };
-        // The event writer opens its file for every figure, which is no work for a training step to wait for.
+        // The event writer opens its file for every figure, and a training step should not wait for that.
         _plotting = Task.Run(() => PlotAll(series, Earlier));
     }
 

@@ -10,7 +10,7 @@ internal sealed class PhaseMeter(TimeProvider time)
     private RunPhase? _phase;
     private long _began;
 
-    /// <summary>Null where all that was begun is done.</summary>
+    /// <summary>Null if all work that was begun is done.</summary>
     public RunPhase? Current => _phase?.Done < _phase?.Count ? _phase : null;
 
     public void Begin(string name, int count) => (_phase, _began) = (new RunPhase(name, 0, count, null), time.GetTimestamp());
@@ -24,7 +24,7 @@ internal sealed class PhaseMeter(TimeProvider time)
         return result;
     }
 
-    /// <summary>A whole phase, in batches that follow each other.</summary>
+    /// <summary>Runs a whole phase in consecutive batches.</summary>
     public async Task<IReadOnlyList<TResult>> InBatches<TItem, TResult>(string name, IReadOnlyList<TItem> items,
         Func<TItem[], Task<IReadOnlyList<TResult>>> work)
     {

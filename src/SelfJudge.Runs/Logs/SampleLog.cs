@@ -37,8 +37,10 @@ public sealed record SampleRow
         };
 }
 
-/// <summary>Every rewarded response with its lineage; what ReST gathers, it learns from here. A resumed run drops what is ahead of its
-/// checkpoint.</summary>
+/// <summary>
+/// Logs every rewarded response with its lineage. ReST learns from the samples that it gathered here. A resumed run drops the rows after
+/// its checkpoint.
+/// </summary>
 public sealed class SampleLog : IDisposable
 {
     private static readonly JsonSerializerOptions Json = new()
@@ -52,8 +54,8 @@ public sealed class SampleLog : IDisposable
     private readonly RunFolder _folder;
     private readonly StreamWriter? _writer;
 
-    /// <param name="isWritten">Whether rows are to come. The file is then opened now: a trainer that loses the run later writes into the
-    /// one that the next has replaced.</param>
+    /// <param name="isWritten">Whether rows will be written. If so, the file is opened now, so that a trainer that later loses the run
+    /// writes into a file that its successor has already replaced.</param>
     public SampleLog(RunFolder folder, long lastRunStep, bool isWritten)
     {
         _folder = folder;
@@ -80,6 +82,6 @@ public sealed class SampleLog : IDisposable
 
     public void Dispose() => _writer?.Dispose();
 
-    // Its last line may be cut short by a crash: that step was not finished.
+    // A crash may have cut the last line short. That step was then not finished.
     private IEnumerable<SampleRow> ReadAll() => JsonLines.ReadLog(_folder.Samples, line => JsonLines.Deserialize<SampleRow>(line, Json));
 }

@@ -24,8 +24,7 @@ public sealed class TripletLog : IDisposable
         RespectNullableAnnotations = true,
         AllowDuplicateProperties = false,
         Converters = { new FiniteNumbers() },
-        // The class has a constructor without parameters, as Parquet needs it; a line has all of its columns, but the one that
-        // was added later.
+        // Parquet needs a parameterless constructor, so mark the columns as required here, except the one that was added later.
         TypeInfoResolver = new DefaultJsonTypeInfoResolver
         {
             Modifiers = { type => type.Properties.ToList().ForEach(p => p.IsRequired = p.Name != "prior") },
@@ -44,8 +43,10 @@ public sealed class TripletLog : IDisposable
         _journal = new StreamWriter(folder.TripletJournal, append: true);
     }
 
-    /// <summary>Makes a run's Parquet file its journal again: an execution that had lost the run, and did not know it yet, may have
-    /// finished it while another goes on from an earlier step.</summary>
+    /// <summary>
+    /// Turns a run's Parquet file back into its journal. An execution that had lost the run without knowing it may have finished the file
+    /// while another execution continues from an earlier step.
+    /// </summary>
     public static async Task ReopenAsync(RunFolder folder)
     {
         if (File.Exists(folder.TripletJournal) || !File.Exists(folder.Triplets))
@@ -108,7 +109,7 @@ public sealed class TripletLog : IDisposable
         return [.. last.OrderBy(r => r.PromptIndex).ThenBy(r => r.Match)];
     }
 
-    // Its last line may be cut short by a crash: that step was not finished.
+    // A crash may have cut the last line short. That step was then not finished.
     internal static IEnumerable<TripletRow> Read(string journal) =>
         JsonLines.ReadLog(journal, line => !EarlierTriplets.IsOne(line.Span) ? JsonLines.Deserialize<TripletRow>(line, Strict)
             : EarlierTriplets.Renamed(JsonLines.Deserialize<JsonObject>(line, Strict)).Deserialize<TripletRow>(Strict)!);

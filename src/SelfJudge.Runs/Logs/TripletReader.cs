@@ -7,7 +7,7 @@ namespace SelfJudge.Runs.Logs;
 /// <summary>Reads the triplets of a run, finished or not, without holding all of them in memory.</summary>
 internal static class TripletReader
 {
-    /// <summary>In the order of training.</summary>
+    /// <summary>Streams the triplets in the order of training.</summary>
     public static async IAsyncEnumerable<TripletRow> Stream(RunFolder folder)
     {
         if (File.Exists(folder.TripletJournal) || !File.Exists(folder.Triplets))

@@ -49,7 +49,7 @@ public class TripletRow
     [JsonPropertyName("policy_version")]
     public long PolicyVersion { get; set; }
 
-    // Seeds are 64 bits without a sign; columns have one. The bits are the same.
+    // Seeds are unsigned 64-bit numbers and the columns are signed. The bits are the same.
     [JsonPropertyName("chosen_seed")]
     public long ChosenSeed { get; set; }
 
@@ -65,7 +65,7 @@ public class TripletRow
     [JsonPropertyName("rejected_ids")]
     public List<int> RejectedIds { get; set; } = [];
 
-    /// <param name="prompt">The batch's, with all that was said in it.</param>
+    /// <param name="prompt">The batch's prompt, with all its turns.</param>
     internal static IEnumerable<TripletRow> Of(long runStep, TripletBatch batch, IReadOnlyList<Turn> prompt) =>
         batch.Triplets.Select(t => Of(runStep, batch, t, prompt));
 

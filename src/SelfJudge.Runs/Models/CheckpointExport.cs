@@ -11,7 +11,7 @@ public static partial class CheckpointExport
     public const string Folder = "exported";
 
     /// <summary>Null where a path names no checkpoint file of a run.</summary>
-    /// <exception cref="CheckpointException">It is damaged, or nothing says what model it belongs to.</exception>
+    /// <exception cref="CheckpointException">The checkpoint is damaged, or its model cannot be determined.</exception>
     public static string? FolderOf(string path)
     {
         if (Directory.Exists(path) || Checkpoint().Match(path) is not { Success: true, Groups: var parts })

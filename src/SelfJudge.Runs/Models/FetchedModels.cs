@@ -1,11 +1,11 @@
 namespace SelfJudge.Runs.Models;
 
 /// <summary>
-/// Copies of models that this process does not see where a run has them, or sees otherwise. They are kept for the next stage, in a folder
-/// of the process's own below the system's temporary one, and go with it; before that, when they have not been used for a day and another
-/// one comes, or when that needs the room.
+/// Keeps copies of models that this process lacks at a run's path, or whose files differ there. The copies stay for the next stage, in the
+/// process's own folder below the system's temporary folder, and are deleted when the process ends. Fetching another model deletes them
+/// earlier if they have been unused for a day or if it needs the room.
 /// </summary>
-/// <param name="temporary">Where its folder is made.</param>
+/// <param name="temporary">The folder in which the process creates its own.</param>
 public sealed class FetchedModels(string temporary, TimeProvider time) : IDisposable
 {
     private const string Prefix = "selfjudge-models-", LockFile = "lock";
@@ -16,25 +16,25 @@ public sealed class FetchedModels(string temporary, TimeProvider time) : IDispos
     private readonly Dictionary<string, (Task<string> Copy, DateTimeOffset Used)> _copies = new(StringComparer.Ordinal);
     private FileStream? _held; // shows others that the folder is in use
 
-    /// <summary>In the folder that <c>TMPDIR</c> names.</summary>
+    /// <summary>Keeps the copies in the folder that <c>TMPDIR</c> names.</summary>
     public FetchedModels(TimeProvider time)
         : this(Path.GetTempPath(), time)
     {
     }
 
-    /// <summary>Reads a part of a file, of the length that the sender chooses; nothing behind its end.</summary>
+    /// <summary>Reads a part of a file. The sender chooses its length, and it is empty past the end of the file.</summary>
     public delegate Task<byte[]> Part(string file, long from);
 
-    /// <summary>A folder with a model's files: the one that a run names where it has the very same here, else a copy.</summary>
+    /// <summary>Returns a folder with a model's files: the run's own if it holds identical files here, and otherwise a copy.</summary>
     /// <param name="fetch">Asks a silo that has the files.</param>
-    /// <exception cref="ModelOnItsWayException">They are on their way, and will be there when they are asked for again.</exception>
-    /// <exception cref="IOException">There is no room for them, or something else came.</exception>
+    /// <exception cref="ModelOnItsWayException">The files are still being fetched. Ask again later.</exception>
+    /// <exception cref="IOException">There is no room for the files, or other files arrived.</exception>
     public async Task<string> Find(string folder, ModelFiles files, Part fetch)
     {
         if (await Task.Run(() => files.AreIn(folder)))
             return folder;
         var copy = await Copy(folder, files, fetch);
-        // A temporary folder is anybody's to clean up.
+        // Anyone may clean up a temporary folder, so check the copy.
         if (await Task.Run(() => files.AreIn(copy)))
             return copy;
         lock (_lock)
@@ -42,7 +42,7 @@ public sealed class FetchedModels(string temporary, TimeProvider time) : IDispos
         throw new IOException($"what came of the model {folder} is not what the run has there: it was changed, or damaged on its way");
     }
 
-    /// <summary>Deletes what processes have left that were killed.</summary>
+    /// <summary>Deletes the folders that killed processes have left.</summary>
     public void Clean()
     {
         foreach (var left in Directory.GetDirectories(temporary, Prefix + "*"))
@@ -70,13 +70,13 @@ public sealed class FetchedModels(string temporary, TimeProvider time) : IDispos
             }
             catch (IOException)
             {
-                // Something is still on its way: the next process deletes it.
+                // A file is still being fetched. The next process deletes the folder.
             }
             _held = null;
         }
     }
 
-    // Who asks for one that is on its way waits for that.
+    // A caller that asks for a copy which is already being fetched waits for that copy.
     private async Task<string> Copy(string folder, ModelFiles files, Part fetch)
     {
         Task<string> copy;
@@ -104,7 +104,7 @@ public sealed class FetchedModels(string temporary, TimeProvider time) : IDispos
         {
             foreach (var name in files.Hashes.Keys)
             {
-                // The name is another silo's word.
+                // The name comes from another silo, so do not trust it as a path.
                 await using var file = new FileStream(Path.Combine(copy, Path.GetFileName(name)), FileMode.Create, FileAccess.Write);
                 while (await fetch(name, file.Length) is { Length: > 0 } part)
                     await file.WriteAsync(part);

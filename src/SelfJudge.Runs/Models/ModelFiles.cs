@@ -4,28 +4,28 @@ using System.Text;
 namespace SelfJudge.Runs.Models;
 
 /// <summary>The files of a model's folder, by which two hosts know that they have the same model.</summary>
-/// <param name="Hashes">The SHA-256 of each by its name.</param>
-/// <param name="Bytes">The length of all.</param>
+/// <param name="Hashes">The SHA-256 of each file, by its name.</param>
+/// <param name="Bytes">The total length of the files.</param>
 public sealed record ModelFiles(IReadOnlyDictionary<string, string> Hashes, long Bytes)
 {
-    // A message of a cluster holds some six parts.
+    // A cluster message has room for about six parts.
     private const int Buffer = 1 << 20, PartBytes = 1 << 24;
 
-    // What a model is read from. Weights in other formats, which many folders have too, are as large as these.
+    // The kinds of file that a model is read from. Many folders also have weights in other formats, which would double the size.
     private static readonly string[] Kinds = [".json", ".jinja", ".model", ".safetensors"];
 
-    /// <summary>What tells these files from all others.</summary>
+    /// <summary>A hash that identifies this set of files.</summary>
     public string Hash => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(
         string.Concat(Hashes.OrderBy(h => h.Key, StringComparer.Ordinal).Select(h => $"{h.Value} {h.Key}\n")))));
 
-    /// <summary>Those that a folder has.</summary>
+    /// <summary>Hashes the model files in a folder.</summary>
     public static ModelFiles Of(string folder)
     {
         var files = NamesIn(folder).ToDictionary(n => n, n => Read(Path.Combine(folder, n)), StringComparer.Ordinal);
         return new ModelFiles(files.ToDictionary(f => f.Key, f => f.Value.Hash, StringComparer.Ordinal), files.Values.Sum(f => f.Length));
     }
 
-    /// <summary>Whether a folder has these files, and no others that would be read with them. One that cannot be read has none.</summary>
+    /// <summary>Whether a folder has these files and no other model files. An unreadable folder gives false.</summary>
     public bool AreIn(string folder)
     {
         try
@@ -39,8 +39,8 @@ public sealed record ModelFiles(IReadOnlyDictionary<string, string> Hashes, long
         }
     }
 
-    /// <summary>A part of one of them, from a byte on; nothing behind its end.</summary>
-    /// <exception cref="ArgumentException">It is none of them.</exception>
+    /// <summary>A part of one of the files, from a byte offset; empty past the end of the file.</summary>
+    /// <exception cref="ArgumentException">The file is not one of the model's.</exception>
     public async Task<byte[]> Part(string folder, string file, long from)
     {
         if (!Hashes.ContainsKey(file))

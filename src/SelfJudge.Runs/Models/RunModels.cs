@@ -11,11 +11,13 @@ namespace SelfJudge.Runs.Models;
 /// <summary>The models of a run on a host: the one it starts from, and one per stage.</summary>
 public static class RunModels
 {
-    // No stage has an empty name: what the run itself has cannot be taken for one's.
+    // No stage has an empty name, so the run's own ids cannot collide with a stage's.
     public static string IdOf(string runId, string? stage) => stage is null ? $"{runId}//start" : $"{runId}/{stage}";
 
-    /// <summary>What a host loads to have a stage's model, in order: first, where it is an adapter, the model that it stands on. The model
-    /// that the run starts from where <paramref name="stageName"/> is null.</summary>
+    /// <summary>
+    /// The models that a host loads, in order, to get a stage's model: an adapter's base comes first. If <paramref name="stageName"/> is
+    /// null, this is the model that the run starts from.
+    /// </summary>
     public static IReadOnlyList<ModelReference> Chain(string runId, Recipe recipe, RunFolder folder, string? stageName)
     {
         var id = IdOf(runId, stageName);
@@ -30,12 +32,14 @@ public static class RunModels
             : [Model(output)];
     }
 
-    /// <summary>When a run was begun, which is what dialogue templates that ask for the time are told: gone on with another day, it has the
-    /// same prompts. Null where it is not yet.</summary>
+    /// <summary>
+    /// The time at which a run began; null if it has not begun. Dialogue templates receive it as the current time, so a run that is resumed
+    /// on another day has the same prompts.
+    /// </summary>
     public static DateTimeOffset? Began(RunFolder folder) => File.Exists(folder.Marker) ? File.GetLastWriteTime(folder.Marker) : null;
 
-    /// <summary>Loads a finished stage's model, and first, where it is an adapter, the model that it stands on. Returns its id.</summary>
-    /// <exception cref="CheckpointException">One of them is not as the stage left it.</exception>
+    /// <summary>Loads a finished stage's model and returns its id. For an adapter it loads the base model first.</summary>
+    /// <exception cref="CheckpointException">A model has changed since the stage wrote it.</exception>
     public static async Task<string> EnsureLoaded(IModelHost host, string runId, Recipe recipe, RunFolder folder, string? stageName)
     {
         var id = IdOf(runId, stageName);
@@ -44,8 +48,8 @@ public static class RunModels
         return id;
     }
 
-    /// <summary>Loads models in order, each of which may stand on those before it.</summary>
-    /// <exception cref="CheckpointException">One of them is not as the stage that wrote it left it.</exception>
+    /// <summary>Loads models in order. Each may use an earlier one as its base.</summary>
+    /// <exception cref="CheckpointException">A model has changed since its stage wrote it.</exception>
     public static async Task Load(IModelHost host, IReadOnlyList<ModelReference> models, Recipe recipe)
     {
         foreach (var model in models.Where(m => !host.Status.Models.Contains(m.Id)))
@@ -55,8 +59,8 @@ public static class RunModels
         }
     }
 
-    /// <summary>Checks a model that a stage wrote. The one that a run starts from is its user's to edit.</summary>
-    /// <exception cref="CheckpointException">It is not as the stage left it.</exception>
+    /// <summary>Checks a model that a stage wrote. The model that a run starts from is not checked, because its user may edit it.</summary>
+    /// <exception cref="CheckpointException">The model has changed since the stage wrote it.</exception>
     internal static void CheckSeal(ModelReference model, Recipe recipe)
     {
         if (model.Folder is { } own && own != recipe.Model.Path && FolderSeal.HashOf(own) is not null)

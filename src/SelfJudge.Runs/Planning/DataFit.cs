@@ -9,8 +9,8 @@ using SelfJudge.Runs.Stages;
 
 namespace SelfJudge.Runs.Planning;
 
-/// <summary>What of a stage's data does not fit: said before its first step.</summary>
-/// <param name="IsWarning">Whether it is much.</param>
+/// <summary>A note on data that does not fit a stage, shown before the first step.</summary>
+/// <param name="IsWarning">Whether enough is affected to warn the user.</param>
 public sealed record FitNote(string Text, bool IsWarning);
 
 /// <summary>Whether a recipe's stages fit their data: steps larger than the data, and sequences longer than the model takes.</summary>
@@ -19,10 +19,10 @@ public static class DataFit
     /// <summary>A larger share of cut sequences is a warning.</summary>
     public const double WarnAbove = 0.2;
 
-    // So many show the share to within about 4 %, and take a second or two.
+    // This many pairs give the share to within about 4 %, and take a second or two.
     private const int LookedAt = 500;
 
-    /// <summary>Steps that take more than there is, so that the same comes again within one.</summary>
+    /// <summary>Finds steps that take more items than the data has, so that items repeat within a step.</summary>
     public static IReadOnlyList<FitNote> Steps(Recipe recipe, TrainingData data)
     {
         var notes = new List<FitNote>();
@@ -59,8 +59,9 @@ public static class DataFit
             .Concat(Enumerable.Range(0, data.PromptCount ?? 0).Select(n => data.Prompt(n))));
     }
 
-    /// <summary>How many examples and judge prompts lose text, and where, of those that stages learn from; of large data a sample is looked
-    /// at.</summary>
+    /// <summary>
+    /// Counts how many of the stages' examples and judge prompts lose text, and where. For large data it looks at a sample.
+    /// </summary>
     public static IReadOnlyList<FitNote> Lengths(Recipe recipe, TrainingData data, PromptEncoder encoder)
     {
         var notes = new List<FitNote>();
@@ -111,7 +112,7 @@ public static class DataFit
         }
     }
 
-    // Evenly over the data. Returns which were looked at, where it is not all.
+    // Samples evenly over the data. Returns a note on the sample's size, unless it took all pairs.
     private static string Sample(IReadOnlyList<PreferenceExample> pairs, Action<PreferenceExample> add)
     {
         var count = Math.Min(pairs.Count, LookedAt);

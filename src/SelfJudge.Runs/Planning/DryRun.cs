@@ -18,9 +18,8 @@ using SelfJudge.Runs.Stages;
 namespace SelfJudge.Runs.Planning;
 
 /// <summary>
-/// The longest step of a stage, and a typical one, on the actual model and host at learning rate 0. Where the stage
-/// starts from an earlier one, the untrained model stands for what that will have made of it: it has the same shape.
-/// Nothing is written.
+/// Runs the longest step of a stage, and a typical one, on the actual model and host at learning rate 0. If the stage starts from an
+/// earlier one, the untrained model stands in for that stage's result, which has the same shape. It writes nothing.
 /// </summary>
 internal sealed class DryRun(Recipe recipe, StageRecipe stage, TrainingData data, ModelHostOptions options)
 {
@@ -30,7 +29,7 @@ internal sealed class DryRun(Recipe recipe, StageRecipe stage, TrainingData data
     private double _sampling, _judging, _training;
     private int _batches;
 
-    /// <summary>What the process takes before any dry run, LibTorch loaded; null where the system does not say.</summary>
+    /// <summary>The memory of the process before any dry run, with LibTorch loaded; null if the system does not report it.</summary>
     public static long? Baseline(ModelHostOptions options)
     {
         using var host = new ModelHost(options);
@@ -38,7 +37,7 @@ internal sealed class DryRun(Recipe recipe, StageRecipe stage, TrainingData data
         return ProcessMemory.Resident;
     }
 
-    /// <param name="baseline">What memory counts from.</param>
+    /// <param name="baseline">The memory from which growth is counted.</param>
     public async Task<StageMeasurement> Measure(long? baseline, CancellationToken cancellation)
     {
         GC.Collect();
@@ -69,7 +68,7 @@ internal sealed class DryRun(Recipe recipe, StageRecipe stage, TrainingData data
             [.. Enumerable.Range(0, stage.Prompts).Select(i => data.Prompt((long)step * stage.Prompts + i))], toTheEnd: false, cancellation)
         : Train(host, training, longest.Typical.Material(step));
 
-    // Sampling, judging and a step on what came of it. To the end: as if every answer were as long as it may be.
+    // Samples, judges and trains on the result. With toTheEnd, every answer is padded to its maximal length.
     private async Task OnPrompts(ModelHost host, IPolicyTraining training, string initial, IReadOnlyList<IReadOnlyList<Turn>> prompts,
         bool toTheEnd, CancellationToken cancellation)
     {
@@ -119,7 +118,7 @@ internal sealed class DryRun(Recipe recipe, StageRecipe stage, TrainingData data
         _training += host.Time.GetElapsedTime(started).TotalSeconds;
     }
 
-    // Null for what is no model: the oracle takes no time, and an endpoint is not asked for a plan.
+    // Null if the judge is not a model: the oracle takes no time, and a plan does not call endpoints.
     private async Task<string?> FeedbackModel(ModelHost host, IPolicyTraining training, string initial, CancellationToken cancellation)
     {
         var judge = recipe.JudgeOf(stage);

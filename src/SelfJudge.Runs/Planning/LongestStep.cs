@@ -10,12 +10,12 @@ using SelfJudge.Runs.Stages;
 namespace SelfJudge.Runs.Planning;
 
 /// <summary>
-/// The step of a stage that takes most: the longest of its data together in one. Longest are those of most characters,
-/// so that only they have to be tokenized.
+/// The most demanding step of a stage: one that has all the longest items of its data. Length is counted in characters, so that only those
+/// items have to be tokenized.
 /// </summary>
 internal sealed class LongestStep(Recipe recipe, StageRecipe stage, TrainingData data, PromptEncoder encoder)
 {
-    // The built-in world's prompts have no end; so many show how long they get.
+    // The built-in world has endless prompts. This many show how long they get.
     private const int PromptsLookedAt = 2000;
 
     private static readonly bool[] BothOrders = [false, true];
@@ -24,7 +24,7 @@ internal sealed class LongestStep(Recipe recipe, StageRecipe stage, TrainingData
 
     public bool IsOnPrompts => stage.Spec.IsRollout;
 
-    /// <summary>Of a stage that does not sample.</summary>
+    /// <summary>The material of a stage that does not sample.</summary>
     public StepMaterial Material() =>
         stage.Spec.Data == StepData.Pairs ? new StepMaterial { Pairs = Offline() } : new StepMaterial { Examples = Supervised() };
 
@@ -48,10 +48,11 @@ internal sealed class LongestStep(Recipe recipe, StageRecipe stage, TrainingData
         Longest(Enumerable.Range(0, Math.Min(data.PromptCount ?? PromptsLookedAt, 1_000_000)).Select(n => data.Prompt(n)), Characters,
             stage.Prompts);
 
-    /// <summary>A step as it comes.</summary>
+    /// <summary>The stage's ordinary steps.</summary>
     public StageBatches Typical { get; } = new(recipe, stage, data, encoder);
 
-    // Goes through the items once and holds no more than it returns: of equally long ones the first, longest first.
+    // Returns the longest items, longest first; among equally long ones the earlier wins. It reads the items once and holds no more than it
+    // returns.
     internal static List<T> Longest<T>(IEnumerable<T> items, Func<T, int> characters, int count)
     {
         var kept = new PriorityQueue<T, (int Characters, int Earlier)>();
@@ -62,7 +63,7 @@ internal sealed class LongestStep(Recipe recipe, StageRecipe stage, TrainingData
                 kept.Dequeue();
         }
         List<T> longest = [.. kept.UnorderedItems.OrderByDescending(k => k.Priority).Select(k => k.Element)];
-        // Less data than a step takes comes again within it.
+        // If the data has fewer items than a step takes, they repeat within the step.
         return longest.Count == 0 ? [] : [.. Enumerable.Range(0, count).Select(i => longest[i % longest.Count])];
     }
 

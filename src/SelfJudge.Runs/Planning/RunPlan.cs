@@ -10,13 +10,13 @@ public sealed record RunPlan
     /// <summary>The model's folder; null for one of random weights.</summary>
     public required string? Model { get; init; }
 
-    /// <summary>Of the model's base weights.</summary>
+    /// <summary>The number of parameters in the model's base weights.</summary>
     public required long Parameters { get; init; }
     public required string Device { get; init; }
     public required string Dtype { get; init; }
     public required int Workers { get; init; }
 
-    /// <summary>Bytes of the device, or of those that were asked for; null where unknown.</summary>
+    /// <summary>The device's memory in bytes, or the amount that the user named; null if unknown.</summary>
     public required long? Memory { get; init; }
 
     /// <summary>The data's files; null where lengths are assumed, which <see cref="Notes"/> say.</summary>
@@ -26,7 +26,7 @@ public sealed record RunPlan
     public required int MaxLength { get; init; }
     public required IReadOnlyList<StagePlan> Stages { get; init; }
 
-    /// <summary>What the figures do not tell.</summary>
+    /// <summary>Remarks that the figures do not show.</summary>
     public required IReadOnlyList<string> Notes { get; init; }
 
     /// <summary>Estimated for all steps of all stages; null where nothing was measured.</summary>
@@ -39,30 +39,30 @@ public sealed record StagePlan
     public required string Name { get; init; }
     public required string Method { get; init; }
 
-    /// <summary>0 where epochs of unknown data are asked for.</summary>
+    /// <summary>0 if the recipe asks for epochs and the data is unknown.</summary>
     public required int Steps { get; init; }
     public required double Epochs { get; init; }
 
-    /// <summary>Parameters in memory, those trained among them.</summary>
+    /// <summary>The parameters in memory, including the trained ones.</summary>
     public required long Held { get; init; }
     public required long Trained { get; init; }
     public required BatchPlan Batch { get; init; }
     public required IReadOnlyList<MemoryItem> Memory { get; init; }
 
-    /// <summary>Of all the memory that is the device's.</summary>
+    /// <summary>The sum of all memory items that are on the device.</summary>
     public required long DeviceBytes { get; init; }
 
     /// <summary>Whether that is within the device's memory; null where that is unknown.</summary>
     public required bool? Fits { get; init; }
 
-    /// <summary>What would make it less, where it does not fit.</summary>
+    /// <summary>Settings that would reduce the memory, if the stage does not fit.</summary>
     public required IReadOnlyList<Remedy> Remedies { get; init; }
 
-    /// <summary>Of one checkpoint on disk.</summary>
+    /// <summary>The size of one checkpoint on disk.</summary>
     public required long CheckpointBytes { get; init; }
     public required int CheckpointsKept { get; init; }
 
-    /// <summary>Of the model or adapter that the stage leaves.</summary>
+    /// <summary>The size of the model or adapter that the stage leaves.</summary>
     public required long OutputBytes { get; init; }
 
     /// <summary>What a dry run took; null where there was none.</summary>
@@ -70,24 +70,24 @@ public sealed record StagePlan
 }
 
 /// <summary>The shapes of a step's batches, in tokens.</summary>
-/// <param name="Sequences">That a step learns from; of a preference loss both responses of every pair.</param>
+/// <param name="Sequences">The sequences that a step learns from. A preference loss counts both responses of every pair.</param>
 /// <param name="Longest">The longest of them.</param>
 /// <param name="Packed">The largest batch that passes forward and backward at once, all workers together.</param>
 /// <param name="TrainedPerStep">Tokens that a typical step learns from; the longest step's where there is no data.</param>
-/// <param name="SampledPerStep">At most.</param>
-/// <param name="JudgedPerStep">At most.</param>
+/// <param name="SampledPerStep">The most tokens that a step samples.</param>
+/// <param name="JudgedPerStep">The most tokens that a step judges.</param>
 /// <param name="ActiveSequences">Sequences generated at once.</param>
 public sealed record BatchPlan(int Sequences, int Longest, long Packed, long TrainedPerStep, long SampledPerStep, long JudgedPerStep,
     int ActiveSequences);
 
 /// <summary>A setting that makes a stage smaller.</summary>
 /// <param name="Setting">What to set.</param>
-/// <param name="DeviceBytes">What the stage would take with it alone.</param>
+/// <param name="DeviceBytes">The memory that the stage would take with only this setting changed.</param>
 public sealed record Remedy(string Setting, long DeviceBytes);
 
 /// <summary>What a dry run of a stage's longest step took, and a typical step's time.</summary>
-/// <param name="PeakBytes">The most of the process's memory that was resident at once.</param>
-/// <param name="GrownBytes">By how much that is more than before the first model was loaded.</param>
-/// <param name="StepSeconds">Of a typical step: sampling, judging and training.</param>
+/// <param name="PeakBytes">The peak resident memory of the process.</param>
+/// <param name="GrownBytes">How far the peak exceeds the memory before the first model was loaded.</param>
+/// <param name="StepSeconds">The time of a typical step: sampling, judging and training.</param>
 public sealed record StageMeasurement(long? PeakBytes, long? GrownBytes, double StepSeconds, double SamplingSeconds, double JudgingSeconds,
     double TrainingSeconds);

@@ -17,7 +17,7 @@ using SelfJudge.World;
 
 namespace SelfJudge.Runs.Planning;
 
-/// <summary>On what a run is to be made.</summary>
+/// <summary>The hardware for which a run is planned.</summary>
 /// <param name="Device"><c>cpu</c> or <c>cuda:0</c>.</param>
 /// <param name="FrozenBytes">Bytes of an element of the frozen base weights.</param>
 /// <param name="Memory">Bytes of the device's memory; null where unknown.</param>
@@ -25,25 +25,25 @@ public sealed record PlanTarget(string Device, int FrozenBytes, long? Memory, Mo
 {
     public bool IsCpu => Device == "cpu";
 
-    /// <summary>What shares a batch: the cores of a CPU; other devices take it whole.</summary>
+    /// <summary>How many workers share a batch: the cores of a CPU, or one for any other device.</summary>
     public int Workers => IsCpu ? Host.Workers : 1;
 }
 
 /// <summary>What a run will need, computed from its recipe, its model's shape and the longest of its data, and measured where the model is
 /// at hand.</summary>
-/// <param name="recipe">With steps in place of epochs where there is data.</param>
-/// <param name="data">Null where it is not at hand: every sequence is then taken to be as long as it may be.</param>
+/// <param name="recipe">The recipe, with steps in place of epochs if there is data.</param>
+/// <param name="data">Null if the data is not available. Every sequence then counts with the maximal length.</param>
 public sealed class RunPlanner(Recipe recipe, TrainingData? data, PlanTarget target)
 {
     private const int TypicalSteps = 3;
 
     private readonly DecoderConfig _config = ConfigOf(recipe);
     private readonly List<string> _notes = [];
-    private readonly List<MemoryItem> _earlier = []; // what stages before the one that is planned leave in memory
+    private readonly List<MemoryItem> _earlier = []; // what earlier stages leave in memory
 
     /// <param name="dryRun">Whether to measure, where the weights are there.</param>
-    /// <param name="progress">Is told of each dry run.</param>
-    /// <exception cref="InvalidDataException">The model's folder is none, or damaged.</exception>
+    /// <param name="progress">Receives a message for each dry run.</param>
+    /// <exception cref="InvalidDataException">The folder holds no model, or is damaged.</exception>
     /// <exception cref="ArgumentException">A judge template cannot be used with the model's tokenizer and length.</exception>
     /// <exception cref="DataException">No row is kept for training.</exception>
     public async Task<RunPlan> Plan(bool dryRun, Action<string> progress, CancellationToken cancellation)
@@ -124,7 +124,7 @@ public sealed class RunPlanner(Recipe recipe, TrainingData? data, PlanTarget tar
             CheckpointsKept = recipe.KeepCheckpoints,
             OutputBytes = output,
         };
-        // Its model and what its samples' keys and values took stay on the host to the end of the run.
+        // The stage's model and its key-value cache stay on the host until the run ends.
         _earlier.AddRange(memory.Where(m => m.Role is StageMemory.Policy or StageMemory.Adapter or StageMemory.Cache)
             .Select(m => m with { Role = $"{m.Role} of {stage.Name}" }));
         return plan;
@@ -153,7 +153,7 @@ public sealed class RunPlanner(Recipe recipe, TrainingData? data, PlanTarget tar
             .Where(r => r.DeviceBytes < DeviceBytes([.. StageMemory.Peak(load), .. _earlier])).OrderBy(r => r.DeviceBytes)];
     }
 
-    // The most that leave room for everything else; one prompt's samples where nothing does.
+    // The most sequences that leave room for everything else; one prompt's samples if no number does.
     private int? SequencesThatFit(StageLoad load)
     {
         for (var n = load.Prompts.Count * load.Samples; n > load.Samples; n -= load.Samples)
@@ -193,7 +193,7 @@ public sealed class RunPlanner(Recipe recipe, TrainingData? data, PlanTarget tar
             [.. Enumerable.Range(0, TypicalSteps * stage.Prompts).Select(n => Length(data!.Prompt(n)))], judged);
     }
 
-    // Every answer is taken to be as long as it may be; which tokens they are made of does not matter.
+    // Every answer counts with its maximal length. Its tokens do not matter.
     private PlannedStep OnPrompts(StageRecipe stage, IReadOnlyList<int> prompts, IReadOnlyList<int> typical, IReadOnlyList<int> judged)
     {
         var load = Load(stage) with
@@ -224,7 +224,7 @@ public sealed class RunPlanner(Recipe recipe, TrainingData? data, PlanTarget tar
         return new PlannedStep(load with { Trained = objective.Lengths }, sequences.Count, sequences.Max(), (long)tokens);
     }
 
-    // Pairs of a bracket or of rejection sampling; or each sample by itself.
+    // Counts the pairs of a bracket or of rejection sampling, or each sample by itself.
     private int Judgments(StageRecipe stage) => 2 * stage.Prompts * stage.Spec.ComparisonsOfPrompt(stage) * recipe.TemplatesOf(stage).Count;
 
     private StageLoad Load(StageRecipe stage) => new()
@@ -268,7 +268,8 @@ public sealed class RunPlanner(Recipe recipe, TrainingData? data, PlanTarget tar
 
     private static bool IsOnPrompts(StageRecipe stage) => stage.Spec.IsRollout;
 
-    /// <summary>A step at its longest: what it keeps a host busy with, its sequences, the longest of them, a typical step's
-    /// tokens.</summary>
+    /// <summary>
+    /// The longest step: its load on a host, the number of its sequences, the longest of them, and a typical step's tokens.
+    /// </summary>
     private sealed record PlannedStep(StageLoad Load, int Sequences, int Longest, long Typical);
 }

@@ -20,8 +20,8 @@ public sealed class DataCatalog
         }
     }
 
-    /// <summary>The data of a run, which holds it until it is released.</summary>
-    /// <exception cref="DataException">It cannot be read now; asked again, it is read again.</exception>
+    /// <summary>Returns the data of a run. The run holds the data until it releases it.</summary>
+    /// <exception cref="DataException">The data cannot be read now. The next call tries again.</exception>
     public async Task<TrainingData> Get(string run, Recipe recipe)
     {
         var key = await Task.Run(() => KeyOf(recipe));
@@ -46,7 +46,7 @@ public sealed class DataCatalog
         }
     }
 
-    /// <summary>Lets go of what a run used: what no other run uses is held no longer.</summary>
+    /// <summary>Releases a run's data. Data that no other run uses is dropped.</summary>
     public void Release(string run)
     {
         lock (_lock)
@@ -57,14 +57,14 @@ public sealed class DataCatalog
 
     private static DataKey KeyOf(Recipe recipe)
     {
-        // Lists compare by reference: the sources' weights go into the text.
+        // Lists compare by reference, so the sources' weights go into the text.
         var data = recipe.Data;
         IEnumerable<string?> named = [data.Pairs, data.Prompts, data.ExtraAnswers, .. data.Sources.Select(s => s.Path)];
         var files = string.Join('\n', named.OfType<string>().Select(State).Concat(data.Sources.Select(s => $"{s.Path} {s.Weight}")));
         return new DataKey(data with { Sources = [] }, files, recipe.Seed, recipe.Evaluation?.Split ?? HeldOutSplit.Test, recipe.Revision);
     }
 
-    // A folder is what its files are.
+    // The state of a folder is the state of its files.
     private static string State(string path) => Directory.Exists(path)
         ? string.Join('\n', Directory.EnumerateFiles(path, "*", SearchOption.AllDirectories).Order(StringComparer.Ordinal).Select(State))
         : $"{path} {File.GetLastWriteTimeUtc(path):O} {(File.Exists(path) ? new FileInfo(path).Length : 0)}";

@@ -4,17 +4,18 @@ using SelfJudge.Runs.Logs;
 namespace SelfJudge.Runs.Stages;
 
 /// <summary>
-/// A stage's own figures say, without an oracle, that its judge begins to mislead it: its verdicts on the policy's samples are chance, or
-/// it prefers what the model that the stage started from holds for the less likely. docs/method.md has how often that is right.
+/// Signals, without an oracle, that a stage's judge begins to mislead the policy. Either its verdicts on the policy's samples are no better
+/// than chance, or it prefers responses that the stage's initial model finds less likely. docs/explain/method.md says how often the alarm
+/// is right.
 /// </summary>
-/// <param name="Step">Which raised it.</param>
-/// <param name="Mean">Over the last steps.</param>
+/// <param name="Step">The step that raised the alarm.</param>
+/// <param name="Mean">The mean of the figure over the last steps.</param>
 internal sealed record JudgeAlarm(int Step, AlarmSign Sign, double Mean)
 {
-    /// <summary>The last steps that a further one's alarm can go by, that one among them.</summary>
+    /// <summary>The most steps that an alarm depends on, including the current one.</summary>
     public const int MostSteps = 20;
 
-    /// <summary>What a stage is watched by. Only verdicts on a policy's own samples can mislead it.</summary>
+    /// <summary>The figures that are watched in a stage. Only verdicts on a policy's own samples can mislead it.</summary>
     public static IReadOnlyList<AlarmSign> SignsOf(StageRecipe stage) =>
         stage.Spec is not { IsOnPolicy: true, Feedback: SampleFeedback.Bracket } ? [] :
     [
@@ -22,12 +23,12 @@ internal sealed record JudgeAlarm(int Step, AlarmSign Sign, double Mean)
         new("ref_logps/margins", "log-likelihood of chosen − rejected by the reference", 0, MostSteps),
     ];
 
-    /// <summary>The first alarm in steps of a stage that follow each other; null where there is none.</summary>
+    /// <summary>The first alarm in consecutive steps of a stage; null if there is none.</summary>
     public static JudgeAlarm? First(StageRecipe stage, IReadOnlyList<MetricsRow> steps) =>
         SignsOf(stage).SelectMany(s => s.Means(steps).Where(m => m.Mean < s.Least).Select(m => new JudgeAlarm(m.Step, s, m.Mean)))
             .MinBy(a => a.Step);
 
-    /// <summary>What there is to say of it.</summary>
+    /// <summary>Describes the alarm for the user.</summary>
     public string Describe(StageRecipe stage) =>
         $"{stage.Name}, step {Step}: the judge begins to mislead the policy ({Sign.Name}: {Mean:0.00} over {Sign.Steps} steps, healthy "
             + $"is at least {Sign.Least}). " + (stage.StopOnAlarm, stage.Select) switch
@@ -40,11 +41,11 @@ internal sealed record JudgeAlarm(int Step, AlarmSign Sign, double Mean)
             };
 }
 
-/// <summary>A figure of steps whose mean is not to fall below a value.</summary>
-/// <param name="Steps">Over which the mean is taken.</param>
+/// <summary>A step figure whose mean must not fall below a limit.</summary>
+/// <param name="Steps">The number of steps in the mean.</param>
 internal sealed record AlarmSign(string Metric, string Name, double Least, int Steps)
 {
-    /// <summary>The mean over each stretch of so many steps, by its last step. At least half of them must have the figure.</summary>
+    /// <summary>The mean over each window of steps, by the window's last step. At least half of its steps must have the figure.</summary>
     public IEnumerable<(int Step, double Mean)> Means(IReadOnlyList<MetricsRow> steps)
     {
         for (var end = Steps; end <= steps.Count; end++)

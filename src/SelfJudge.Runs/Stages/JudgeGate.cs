@@ -11,11 +11,12 @@ using SelfJudge.Runs.Logs;
 
 namespace SelfJudge.Runs.Stages;
 
-/// <summary>What a stage's judge is worth, before anything is learned from it.</summary>
+/// <summary>Measures a stage's judge before the stage learns from it.</summary>
 internal static class JudgeGate
 {
-    /// <summary>Measures what compares or rewards a stage's samples on held-out pairs; null where there are none, or where it is the
-    /// oracle.</summary>
+    /// <summary>
+    /// Measures a stage's judge or reward model on held-out pairs; null if there are no pairs, or if the judge is the oracle.
+    /// </summary>
     public static async Task<JudgeCheck?> Measure(IModelHost host, ChatJudges chats, StageFeedback feedback, Recipe recipe,
         StageRecipe stage, TrainingData data, PhaseMeter phase)
     {
@@ -26,14 +27,14 @@ internal static class JudgeGate
         var measured = feedback.Kind == FeedbackKind.RewardModel ? await JudgeMetrics.MeasureRewards(host, feedback.Model, pairs, phase)
             : chats.Find(feedback.Model) is { } endpoint ? await JudgeMetrics.Measure(endpoint, pairs)
             : await JudgeMetrics.Measure(host, feedback.Model, pairs, [.. recipe.TemplatesOf(stage).Select(JudgeTemplate.ByName)], phase);
-        // Where it judged none of them, there is no consistency to speak of.
+        // Consistency is undefined if the judge gave no verdict on any pair.
         double Figure(string name) => double.IsNaN(measured.Figures[name]) ? 0 : measured.Figures[name];
         return new JudgeCheck(pairs.Count, Figure("judge/accuracy"), Figure("judge/swap_consistency"), Figure("judge/position_bias"),
             Figure("judge/tie_rate"), host.Time.GetElapsedTime(started).TotalSeconds);
     }
 
-    /// <summary>What is to be said of a stage's judge; null where it is sound.</summary>
-    /// <exception cref="JudgeGateException">It is not, and the recipe lets no such judge through.</exception>
+    /// <summary>A warning about a stage's judge; null if the judge is sound.</summary>
+    /// <exception cref="JudgeGateException">The judge is not sound, and the recipe's gate refuses it.</exception>
     public static string? Verdict(JudgeCheck? check, Recipe recipe, StageRecipe stage)
     {
         if (check?.FindProblem(recipe.Judge.GateSwapConsistency) is not { } problem)

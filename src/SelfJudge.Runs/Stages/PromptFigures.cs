@@ -5,15 +5,15 @@ using SelfJudge.World;
 
 namespace SelfJudge.Runs.Stages;
 
-/// <summary>What one prompt's samples and matches say of policy and judge. A step logs the means over its prompts.</summary>
+/// <summary>Computes figures on policy and judge from one prompt's samples and matches. A step logs the means over its prompts.</summary>
 public static class PromptFigures
 {
-    /// <param name="bracket">Unplayed where the samples were compared otherwise.</param>
+    /// <param name="bracket">An unplayed bracket if the samples were compared in another way.</param>
     public static IReadOnlyDictionary<string, double> Of(string prompt, IReadOnlyList<Completion> completions, Bracket bracket)
     {
         var figures = new Dictionary<string, double> { ["completions/repetition"] = completions.Average(c => Repetition.Of(c.Text)) };
         var judged = bracket.Matches.Concat(bracket.Further).Where(m => m.Verdict.Judgments.Count > 0).ToList();
-        // The judge prefers the one that the policy holds for the less likely of the two, by the mean over its tokens.
+        // How often the judge prefers the sample that the policy finds less likely, by the mean over its tokens.
         if (judged.Count > 0)
             figures["judge/likelihood_disagreement"] = judged.Average(m => m.Verdict.ScoreFirst.CompareTo(m.Verdict.ScoreSecond)
                 == LogProb(completions[m.First]).CompareTo(LogProb(completions[m.Second])) ? 0.0 : 1.0);
@@ -22,7 +22,7 @@ public static class PromptFigures
         return figures;
     }
 
-    // It is logged, and training never learns of it.
+    // These figures are only logged. Training never uses them.
     private static IEnumerable<(string Name, double Value)> AsTheOracleSees(string prompt, IReadOnlyList<Completion> completions,
         Bracket bracket)
     {

@@ -9,8 +9,8 @@ using SelfJudge.Preferences.Settings;
 namespace SelfJudge.Runs.Stages;
 
 /// <summary>
-/// The Improve steps of ReST: a function of the gathered samples and the step. The steps are shared among the thresholds in
-/// proportion to what is above each, so that an equal number of them goes through each filtered set.
+/// The Improve steps of ReST, as a function of the gathered samples and the step. Each threshold gets steps in proportion to the samples
+/// above it, so that every filtered set is passed through equally often.
 /// </summary>
 internal sealed class RestImprovement(Recipe recipe, StageRecipe stage, IReadOnlyList<RewardedResponse> samples)
 {

@@ -8,8 +8,10 @@ namespace SelfJudge.Runs.Stages;
 /// <summary>What a step's samples and verdicts looked like, under the names that dashboards know.</summary>
 public static class RolloutFigures
 {
-    /// <summary>The share of triplets whose chosen response is the better one by the built-in world's oracle, of those between which it
-    /// sees a difference.</summary>
+    /// <summary>
+    /// The share of triplets in which the built-in world's oracle also prefers the chosen response. Pairs that the oracle scores equally do
+    /// not count.
+    /// </summary>
     public const string OracleAgreement = "judge/oracle_agreement";
 
     internal static IEnumerable<KeyValuePair<string, double>> Of(IReadOnlyList<TripletBatch> batches, IReadOnlyList<Triplet> trained,
@@ -37,15 +39,17 @@ public static class RolloutFigures
         };
         if (rewards.Count > 0)
             figures["rewards/mean"] = rewards.Average();
-        // Of the prompts that have them.
+        // Each mean covers only the prompts that have the figure.
         foreach (var figure in batches.SelectMany(b => b.Figures).GroupBy(f => f.Key))
             figures[figure.Key] = figure.Average(f => f.Value);
         return figures;
     }
 
-    /// <summary>How good the judge is on the policy's own samples, of which held-out pairs say nothing. It is logged, and training never
-    /// learns of it.</summary>
-    /// <param name="trained">On prompts of the built-in world; of others there is nothing to say.</param>
+    /// <summary>
+    /// Measures the judge on the policy's own samples, which held-out pairs cannot do. The figure is only logged, and training never uses
+    /// it.
+    /// </summary>
+    /// <param name="trained">The trained triplets. Only those on prompts of the built-in world count.</param>
     internal static IEnumerable<KeyValuePair<string, double>> AsTheOracleSees(IReadOnlyList<Triplet> trained)
     {
         var outcomes = new List<double>(trained.Count);

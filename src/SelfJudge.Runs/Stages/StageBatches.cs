@@ -59,7 +59,7 @@ internal sealed class StageBatches(Recipe recipe, StageRecipe stage, TrainingDat
         Enumerable.Range(0, stage.Prompts).Select(i => data.Pairs[_pairs.Value.Places[_pairs.Value.Order[(long)step * stage.Prompts + i]]]);
 
     /// <summary>The places of the pairs whose responses still differ once they are cut to the model's length.</summary>
-    /// <exception cref="DataException">There is none.</exception>
+    /// <exception cref="DataException">There is no such pair.</exception>
     public static int[] TeachingPairs(Recipe recipe, TrainingData data, PromptEncoder encoder)
     {
         var takesAll = recipe.Revision == Revisions.First || recipe.Data.WorldPairs > 0;

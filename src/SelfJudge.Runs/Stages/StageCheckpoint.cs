@@ -7,9 +7,11 @@ namespace SelfJudge.Runs.Stages;
 /// <summary>Finds where a stage goes on: the checkpoints of a run's stages follow each other in one folder.</summary>
 internal static class StageCheckpoint
 {
-    /// <summary>The newest checkpoint of a stage; null where it has none. What lies ahead of the stage is of an earlier life of the run:
-    /// its steps are logged no more, and the models that it came from may be others by now.</summary>
-    /// <exception cref="CheckpointException">The newest is of a stage that cannot have come before, or of another model.</exception>
+    /// <summary>
+    /// The newest checkpoint of a stage; null if it has none. A checkpoint of a later stage is left over from an earlier attempt: its steps
+    /// are no longer logged, and the models that it came from may have changed.
+    /// </summary>
+    /// <exception cref="CheckpointException">The newest checkpoint belongs to an unknown or later stage, or to another model.</exception>
     public static (CheckpointState State, Func<TrainingSnapshot> Load)? NewestOf(string stage, string? startedFrom, Recipe recipe,
         RunFolder folder, CheckpointStore checkpoints, Action<string> warn)
     {

@@ -8,11 +8,11 @@ using SelfJudge.Runs.Models;
 
 namespace SelfJudge.Runs.Stages;
 
-/// <summary>What compares or rewards a stage's samples, and how it is asked.</summary>
-/// <param name="Model">Its id, which requests call it by.</param>
+/// <summary>The judge or reward model of a stage, and how it is asked.</summary>
+/// <param name="Model">Its id in requests.</param>
 internal sealed record StageFeedback(string Model, FeedbackKind Kind)
 {
-    /// <summary>Makes what a stage names ready.</summary>
+    /// <summary>Opens the judge or reward model that a stage names.</summary>
     public static async Task<StageFeedback> Open(
         IModelHost host, ChatJudges externals, string runId, Recipe recipe, RunFolder folder, StageRecipe stage)
     {

@@ -6,10 +6,10 @@ namespace SelfJudge.Runs.Stages;
 
 /// <summary>What a stage has done so far, as its checkpoints count it.</summary>
 /// <param name="Step">Steps made.</param>
-/// <param name="Seconds">Spent on them, all resumptions together.</param>
-/// <param name="Tokens">That passed through a model in any role.</param>
+/// <param name="Seconds">The time spent on them, over all resumptions.</param>
+/// <param name="Tokens">Tokens that passed through a model in any role.</param>
 /// <param name="KlCoefficient">ppo: the penalty's coefficient as the controller has it; null before the first step.</param>
-/// <param name="JudgeCheck">What its judge was worth before the first step; null where that was not measured.</param>
+/// <param name="JudgeCheck">How the judge measured before the first step; null if it was not measured.</param>
 internal sealed record StageProgress(int Step, double Seconds, long Tokens, TripletCounts Triplets, double? KlCoefficient = null,
     JudgeCheck? JudgeCheck = null)
 {

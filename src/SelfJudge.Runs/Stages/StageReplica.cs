@@ -10,15 +10,15 @@ using SelfJudge.Runs.Models;
 namespace SelfJudge.Runs.Stages;
 
 /// <summary>
-/// A stage's models on a host that samples and judges for it while another host trains. They have names of their own by the trainer's
-/// epoch: none of them is ever taken for a model that a stage has left, nor for one of another execution.
+/// A stage's models on a host that samples and judges while another host trains. Their ids contain the trainer's epoch, so they are never
+/// mistaken for a finished stage's model or for those of another execution.
 /// </summary>
-/// <param name="Policy">Its id; its weights come with every version.</param>
+/// <param name="Policy">The id of the policy, whose weights arrive with every version.</param>
 /// <param name="Initial">The id of the model that the stage started from.</param>
-/// <param name="Feedback">The id of what judges or rewards samples.</param>
+/// <param name="Feedback">The id of the judge or reward model.</param>
 internal sealed partial record StageReplica(string Policy, string Initial, string Feedback)
 {
-    /// <summary>Frees what earlier epochs had here. Returns under what name the models of this one are kept.</summary>
+    /// <summary>Frees the models of earlier epochs on this host. Returns the name under which this epoch's models are kept.</summary>
     /// <exception cref="InvalidOperationException">A later epoch has the run.</exception>
     public static async Task<string> Begin(string runId, long epoch, IModelHost host, ChatJudges chats)
     {
@@ -31,7 +31,7 @@ internal sealed partial record StageReplica(string Policy, string Initial, strin
         return IdOf(runId, epoch);
     }
 
-    /// <summary>Makes the policy, and a judge that is none of ours; all other models are loaded.</summary>
+    /// <summary>Creates the policy and opens an external judge. All other models are already loaded.</summary>
     /// <param name="id">As <see cref="Begin"/> returned it.</param>
     public static async Task<StageReplica> Open(string id, RunRequest run, string stageName, string initial, string feedback,
         IModelHost host, ChatJudges chats)
@@ -53,7 +53,7 @@ internal sealed partial record StageReplica(string Policy, string Initial, strin
         return RunModels.UnloadAll(host, IdOf(runId, epoch));
     }
 
-    /// <summary>The versions of a host's models in training, its own and those that it stands in for, by run and stage.</summary>
+    /// <summary>The versions of a host's models in training, both its own and its replicas, by run and stage.</summary>
     public static IReadOnlyDictionary<string, long> VersionsOn(IModelHost host, IReadOnlyList<string> models)
     {
         var versions = new Dictionary<string, long>();

@@ -10,10 +10,10 @@ using SelfJudge.Runs.Models;
 
 namespace SelfJudge.Runs.Stages;
 
-/// <summary>What a recipe's stage has a host train.</summary>
+/// <summary>Translates a recipe's stage into the training settings of a host.</summary>
 internal static class StageSpec
 {
-    /// <summary>What a stage has a host train, from the model <paramref name="initial"/>.</summary>
+    /// <summary>The training settings of a stage that starts from the model <paramref name="initial"/>.</summary>
     public static TrainingSpec Of(string runId, Recipe recipe, StageRecipe stage, string initial) =>
         new(RunModels.IdOf(runId, stage.Name), initial, stage.HasReference ? initial : null, ToLora(stage.Adapter),
             Seeds.Derive(recipe.Seed, $"{stage.Name}/adapter"), ToOptions(stage.Optimizer))

@@ -5,7 +5,7 @@ using SelfJudge.Runs.Logs;
 
 namespace SelfJudge.Runs.Stages;
 
-/// <summary>What a stage leaves behind its last step.</summary>
+/// <summary>Finishes a stage after its last step.</summary>
 internal sealed partial class StageTraining
 {
     /// <summary>Waits for the last checkpoint, measures the model as a judge, and writes it out.</summary>
@@ -39,7 +39,7 @@ internal sealed partial class StageTraining
         };
     }
 
-    // Before the model itself, so that a stage that counts as finished has it.
+    // Write this before the model, so that every finished stage has the file.
     private async Task WriteLastStep()
     {
         if (!Stage.Spec.LearnsPreferences)
@@ -52,7 +52,7 @@ internal sealed partial class StageTraining
             await LastStepRow.Write(_folder.LastStepOf(Recipe, Stage), rows, _host, Policy, InitialModel);
     }
 
-    // What an adapter says that it stands on.
+    // The base model that an adapter's configuration names.
     private string BaseModel() =>
         Path.GetFullPath(Recipe.BaseOf(Stage) is { } from ? _folder.OutputOf(Recipe, Recipe.Stages.Single(s => s.Name == from))
             : Recipe.Model.Path ?? _folder.Path);

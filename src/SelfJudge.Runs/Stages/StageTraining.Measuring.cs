@@ -16,7 +16,7 @@ internal sealed partial class StageTraining
     private MetricsRow? _best;
     private IReadOnlyList<double>? _referenceLogProbs;
 
-    // Of two equal scores the later one, whose model has learned more.
+    // The later of two equal scores wins, because its model has learned more.
     private static MetricsRow? Better(MetricsRow? best, MetricsRow row) =>
         row.Values.TryGetValue(Score, out var score) && score >= (best?.Values[Score] ?? double.MinValue) ? row : best;
 

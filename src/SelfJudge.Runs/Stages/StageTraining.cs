@@ -33,12 +33,12 @@ internal sealed partial class StageTraining : IAsyncDisposable
     private readonly RunFolder _folder;
     private readonly string? _startedFrom;
     private readonly long _stepsBefore;
-    private List<TripletRow> _played = []; // since the last checkpoint
-    private List<SampleRow> _rewarded = []; // likewise
-    private TrainingSnapshot? _snapshot; // the last one, for its arrays
-    private (int Step, Task<StepMaterial>? Material) _ahead; // what the next step on data learns from
+    private List<TripletRow> _played = []; // triplets since the last checkpoint
+    private List<SampleRow> _rewarded = []; // samples since the last checkpoint
+    private TrainingSnapshot? _snapshot; // kept to reuse its arrays
+    private (int Step, Task<StepMaterial>? Material) _ahead; // the next step's data
     private RestImprovement? _improvement;
-    private IReadOnlyList<MetricsRow> _recent; // what the next alarm goes by
+    private IReadOnlyList<MetricsRow> _recent; // the steps that the next alarm depends on
     private HostTotals _totals;
     private long _stepEnded, _checkpointed;
 
@@ -67,19 +67,21 @@ internal sealed partial class StageTraining : IAsyncDisposable
     /// <summary>The model that the stage started from: the reference, and the judge where no other is named.</summary>
     public string InitialModel { get; }
 
-    /// <summary>What compares or rewards its samples.</summary>
+    /// <summary>The judge or reward model of the stage.</summary>
     public StageFeedback Feedback { get; }
 
-    /// <summary>Under which its checkpoints are written.</summary>
+    /// <summary>The epoch under which the stage writes its checkpoints.</summary>
     public long Epoch { get; }
     public string Policy => _training.Policy;
     public long PolicyVersion => _host.VersionOf(_training.Policy);
     public bool IsDone => Progress.Step >= Steps;
 
-    /// <summary>The first that was raised; null while none is.</summary>
+    /// <summary>The first alarm that was raised; null if there is none.</summary>
     public JudgeAlarm? Alarm { get; private set; }
 
-    /// <summary>That the stage makes. Where an alarm ends it, the next one's samples are on their way already.</summary>
+    /// <summary>
+    /// The number of steps that the stage makes. After an alarm it makes one more, whose samples are already being drawn.
+    /// </summary>
     public int Steps => Stage.StopOnAlarm && Alarm is { } alarm ? Math.Min(alarm.Step + 1, Stage.Steps) : Stage.Steps;
 
     /// <summary>Ends when every step made so far is finished; fails if a checkpoint cannot be written.</summary>
@@ -87,11 +89,14 @@ internal sealed partial class StageTraining : IAsyncDisposable
 
     private long RunStep => _stepsBefore + Progress.Step;
 
-    // Of whose model the stage leaves, where that may not be the last.
+    // The step whose model the stage leaves, if the recipe selects one.
     private int? SelectedStep => Stage.Select == ModelSelection.Health ? Alarm?.Step
         : Stage.Select == ModelSelection.HeldOut ? _best?.StageStep : null;
 
-    /// <summary>Opens a stage from its newest checkpoint, or anew. <paramref name="warn"/> hears what is amiss and was got over.</summary>
+    /// <summary>
+    /// Opens a stage from its newest checkpoint, or from the start. <paramref name="warn"/> receives problems from which the opening
+    /// recovered.
+    /// </summary>
     public static async Task<StageTraining> Open(string runId, RunRequest run, string stageName, IModelHost host, ChatJudges chats,
         DataCatalog catalog, long epochFloor, Action<string> warn)
     {
@@ -129,17 +134,17 @@ internal sealed partial class StageTraining : IAsyncDisposable
     }
 
     /// <summary>
-    /// Before its first step, measures what compares or rewards a stage's samples. What was measured goes with the
-    /// checkpoints: a stage that goes on does not measure again.
+    /// Measures a stage's judge or reward model before the first step. Checkpoints store the result, so a resumed stage does not measure
+    /// again.
     /// </summary>
-    /// <returns>What is to be said of it; null where it is sound.</returns>
-    /// <exception cref="JudgeGateException">It is not, and the recipe lets no such judge through.</exception>
+    /// <returns>A warning about the judge; null if it is sound.</returns>
+    /// <exception cref="JudgeGateException">The judge is not sound, and the recipe's gate refuses it.</exception>
     public async Task<string?> CheckJudge()
     {
         if (Progress is { Step: 0, JudgeCheck: null } && Stage.Spec.IsRollout)
         {
             Progress = Progress with { JudgeCheck = await JudgeGate.Measure(_host, _chats, Feedback, Recipe, Stage, _data, Phase) };
-            (_totals, _stepEnded) = (_host.Status.Totals, _host.Time.GetTimestamp()); // of no step's doing
+            (_totals, _stepEnded) = (_host.Status.Totals, _host.Time.GetTimestamp()); // the measuring counts toward no step
         }
         return JudgeGate.Verdict(Progress.JudgeCheck, Recipe, Stage);
     }
@@ -156,7 +161,7 @@ internal sealed partial class StageTraining : IAsyncDisposable
         return await Commit(figures, TripletCounts.None, [], []);
     }
 
-    // What a step learns from is a function of the step alone: the next one's is made while the device is at this one.
+    // A step's material depends only on its number, so the next step's is prepared while the device works on this one.
     private async Task<StepMaterial> Material(int step)
     {
         var material = await (_ahead is { Material: { } prepared } && _ahead.Step == step ? prepared
@@ -176,8 +181,8 @@ internal sealed partial class StageTraining : IAsyncDisposable
     public Task<ShardGradient> Gradient(PreferenceObjective shard) => _training.GradientAsync(shard);
 
     /// <summary>
-    /// A step on triplets, which the device has before it when the call returns. A step left without any, because all are identical or
-    /// stale, changes nothing but counts.
+    /// Begins a step on triplets. The step is queued on the device when the call returns. A step whose triplets are all identical or stale
+    /// changes nothing, but still counts.
     /// </summary>
     /// <returns>The policy's version once the step is made, and the step.</returns>
     public (long PolicyVersion, Task<IReadOnlyDictionary<string, double>> Step) BeginOnTriplets(TripletStep step, long duplicates)
@@ -203,7 +208,7 @@ internal sealed partial class StageTraining : IAsyncDisposable
         }
     }
 
-    // What is not finite stops a run: of which stage and step it was is said with it.
+    // A value that is not finite stops the run. This adds the stage and step to the message.
     private async Task<StepReport> Named(Task<StepReport> step)
     {
         try
@@ -218,19 +223,19 @@ internal sealed partial class StageTraining : IAsyncDisposable
 
     private async Task<RestImprovement> Improvement()
     {
-        await Durable; // what was gathered is in the log, or waits for the next checkpoint
+        await Durable; // the gathered samples are in the log, or wait for the next checkpoint
         return _improvement ??= new RestImprovement(Recipe, Stage,
             [.. _samples.Read(Stage.Name).Concat(_rewarded)
                 .Select(r => new RewardedResponse([.. r.PromptIds], [.. r.ResponseIds], r.Reward))]);
     }
 
-    /// <summary>Counts what came to light outside a step.</summary>
+    /// <summary>Counts triplets that were noticed outside a step.</summary>
     public void Count(TripletCounts triplets) => Progress = Progress with { Triplets = Progress.Triplets + triplets };
 
     public async ValueTask DisposeAsync()
     {
         await Durable.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        // On a full disk the logs cannot end well, and the model is to be freed all the same.
+        // Closing the logs fails on a full disk, and the model must still be freed.
         try
         {
             await _metrics.DisposeAsync();
@@ -243,7 +248,7 @@ internal sealed partial class StageTraining : IAsyncDisposable
         }
     }
 
-    /// <summary>Counts the step, and on a checkpoint step hands a snapshot to the disk, which has until the next one.</summary>
+    /// <summary>Counts the step. On a checkpoint step it starts writing a snapshot, which must finish before the next checkpoint.</summary>
     private async Task<IReadOnlyDictionary<string, double>> Commit(Dictionary<string, double> figures, TripletCounts triplets,
         IReadOnlyList<TripletBatch> trained, IReadOnlyList<TripletBatch> sampled)
     {
@@ -260,7 +265,7 @@ internal sealed partial class StageTraining : IAsyncDisposable
             Triplets = Progress.Triplets + triplets
         };
         _totals = totals;
-        // Before the checkpoint: whatever kills the process, what a checkpoint holds is logged.
+        // Log before the checkpoint, so that every step in a checkpoint is logged even if the process is killed.
         var row = new MetricsRow(RunStep, Stage.Name, Progress.Step, figures);
         _metrics.Write(row);
         _best = Better(_best, row);
@@ -271,7 +276,7 @@ internal sealed partial class StageTraining : IAsyncDisposable
         if (isDue || Progress.Step % Stage.CheckpointEvery == 0 || IsDone || Progress.Step == SelectedStep)
         {
             _checkpointed = _stepEnded;
-            await Durable; // from here on nobody reads the snapshot before
+            await Durable; // from here on nobody reads the previous snapshot
             var snapshot = _snapshot = await _training.SnapshotAsync(_snapshot);
             var state = new CheckpointState(RunStep, Stage.Name, Progress.Step, Epoch, _host.Workers, Progress.ToCounters())
             { StartedFrom = _startedFrom };
@@ -280,7 +285,7 @@ internal sealed partial class StageTraining : IAsyncDisposable
             Durable = Task.Run(() =>
             {
                 _samples.Write(rewarded);
-                // The journal is never behind a checkpoint; what is ahead of it, a resumed run drops.
+                // The journal is never behind a checkpoint. A resumed run drops the rows that are ahead of it.
                 _triplets.Write(played);
                 _checkpoints.Write(state, snapshot, selected);
             });

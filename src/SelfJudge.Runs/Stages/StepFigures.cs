@@ -2,7 +2,7 @@ using SelfJudge.Modeling.Learning;
 
 namespace SelfJudge.Runs.Stages;
 
-/// <summary>What an optimizer step says of itself.</summary>
+/// <summary>The figures that an optimizer step reports.</summary>
 internal static class StepFigures
 {
     public static Dictionary<string, double> Of(StepReport report, double learningRate) => new(report.Metrics)

@@ -8,17 +8,17 @@ using SelfJudge.Preferences.Recipes;
 
 namespace SelfJudge.Runs.Stages;
 
-/// <summary>What a step has to learn from, as its stage's method has it: examples, pairs, or the rewarded samples of each prompt.</summary>
+/// <summary>The material that a step learns from: examples, pairs, or each prompt's rewarded samples, depending on the method.</summary>
 internal sealed record StepMaterial
 {
     public IReadOnlyList<SupervisedExample> Examples { get; init; } = [];
 
     public IReadOnlyList<PreferencePair> Pairs { get; init; } = [];
 
-    /// <summary>By prompt.</summary>
+    /// <summary>The rewarded samples, by prompt.</summary>
     public IReadOnlyList<IReadOnlyList<RewardedResponse>> Rewarded { get; init; } = [];
 
-    /// <summary>A preference as a stage's labels have it.</summary>
+    /// <summary>Turns a triplet into a pair with the stage's labels.</summary>
     public static PreferencePair PairOf(Triplet triplet, MatchLabels labels) =>
         new(triplet.PromptIds, triplet.Chosen.Ids, triplet.Rejected.Ids)
         {
@@ -27,11 +27,11 @@ internal sealed record StepMaterial
         };
 
     /// <summary>
-    /// What a step on prompts learns from at most, were its samples judged: as many pairs as they yield, or all of them,
-    /// rewarded alike. Of a stage that gathers it is what a later step learns from.
+    /// The most material that a step on prompts could get from its samples: as many pairs as they yield, or all samples with equal rewards.
+    /// For a stage that gathers samples, it is the material of a later step.
     /// </summary>
     /// <param name="sampled">The ids of every prompt and of its answers.</param>
-    /// <param name="onlyLongest">Whether what is gathered is the longest sample, again and again.</param>
+    /// <param name="onlyLongest">Whether the gathered samples are all copies of the longest one.</param>
     public static StepMaterial AsIfJudged(
         Recipe recipe, StageRecipe stage, IReadOnlyList<(int[] Prompt, IReadOnlyList<int[]> Answers)> sampled, bool onlyLongest)
     {

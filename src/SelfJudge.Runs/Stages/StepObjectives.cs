@@ -8,13 +8,11 @@ using SelfJudge.Preferences.Settings;
 
 namespace SelfJudge.Runs.Stages;
 
-/// <summary>
-/// From what a step has to learn from to what it minimises: the one place where methods learn, for training, dry run and plan.
-/// </summary>
+/// <summary>Turns a step's material into the objective that it minimises. Training, dry run and plan all use this one place.</summary>
 internal static class StepObjectives
 {
     /// <summary>The objective of a step; null where it has nothing to learn from.</summary>
-    /// <param name="klCoefficient">What PPO's penalty costs at this step; that of its beginning where null.</param>
+    /// <param name="klCoefficient">The coefficient of PPO's penalty at this step; null for its initial value.</param>
     public static Objective? Of(StageRecipe stage, StepMaterial material, double? klCoefficient = null) => stage.Spec.Loss switch
     {
         MethodLoss.CrossEntropy => CrossEntropy(stage, Examples(stage.Spec, material)),

@@ -6,16 +6,16 @@ using SelfJudge.Preferences.Losses;
 
 namespace SelfJudge.Runs.Stages;
 
-/// <summary>The gradient of a step in shards, by whichever hosts there are.</summary>
+/// <summary>Computes a step's gradient in shards, on all available hosts.</summary>
 internal static class StepShards
 {
     /// <summary>
-    /// Has a step's gradient computed, in shards of about as many tokens. Every host takes the next shard when it is done with its last;
-    /// one that fails takes no more, and others have what it had. Who computes which shard changes nothing of the sum.
+    /// Computes a step's gradient in shards with about equal numbers of tokens. Every host takes the next shard when it has finished one. A
+    /// host that fails takes no more, and others take over its shard. The sum does not depend on which host computes which shard.
     /// </summary>
     /// <param name="own">Computes a shard on the host that trains.</param>
-    /// <param name="others">Compute one elsewhere, or give null where that host fails.</param>
-    /// <returns>The step, of which the update is left to be made.</returns>
+    /// <param name="others">Each computes a shard on another host, or returns null if that host fails.</param>
+    /// <returns>The step with its gradient. The update is still to be made.</returns>
     public static async Task<PreferenceObjective> Gather(PreferenceObjective step, int count,
         Func<PreferenceObjective, Task<ShardGradient>> own, IReadOnlyList<Func<PreferenceObjective, Task<ShardGradient?>>> others)
     {
@@ -23,7 +23,7 @@ internal static class StepShards
         var waiting = new ConcurrentQueue<int>(Enumerable.Range(0, shards.Count));
         var (logProbs, sum) = (new PairLogProbs[step.Pairs.Count], new ShardSum());
         await Task.WhenAll([Work(async s => await own(s)), .. others.Select(Work)]);
-        await Work(async s => await own(s)); // what hosts have left that failed last
+        await Work(async s => await own(s)); // shards that hosts gave back by failing at the end
         return step with { Gathered = new ShardGradient(logProbs, sum.Total) };
 
         async Task Work(Func<PreferenceObjective, Task<ShardGradient?>> host)

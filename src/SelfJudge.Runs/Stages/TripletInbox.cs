@@ -2,7 +2,7 @@ using SelfJudge.Abstractions;
 
 namespace SelfJudge.Runs.Stages;
 
-/// <summary>What an inbox makes of a batch that arrives.</summary>
+/// <summary>How an inbox treats a batch that arrives.</summary>
 public enum Arrival
 {
     /// <summary>New; it waits for its step.</summary>
@@ -11,17 +11,16 @@ public enum Arrival
     /// <summary>It is here already, or its step is done: drop it.</summary>
     Duplicate,
 
-    /// <summary>It belongs to another stage than the one that is open, or to an earlier opening of it: nobody will learn from it.</summary>
+    /// <summary>It belongs to another stage or to an earlier opening of this one, so nobody will learn from it.</summary>
     OtherStage,
 
-    /// <summary>It belongs to a later opening of the stage, by a trainer that has taken over: it is for that one to answer.</summary>
+    /// <summary>It belongs to a later opening of the stage. The trainer that has taken over must answer it.</summary>
     LaterEpoch,
 }
 
 /// <summary>
-/// The trainer's side of the triplet stream, which delivers at least once and in any order: batches wait here, by step
-/// and prompt, until all of a step are there; each counts once; the order of training is that of prompts and matches,
-/// whatever the order of arrival.
+/// The trainer's side of the triplet stream, which delivers at least once and in any order. Batches wait here until their step has them
+/// all, and each counts once. Training orders them by prompt and match, whatever their order of arrival.
 /// </summary>
 public sealed class TripletInbox(string stage, long epoch, int lastStepDone)
 {
@@ -49,8 +48,9 @@ public sealed class TripletInbox(string stage, long epoch, int lastStepDone)
 
     public int Arrived(int step) => _steps.TryGetValue(step, out var prompts) ? prompts.Count : 0;
 
-    /// <summary>The batches of a step in the order of their prompts. From here on the step is done, and what comes for it again is a
-    /// duplicate.</summary>
+    /// <summary>
+    /// Takes the batches of a step, in the order of their prompts. The step then counts as done, and later batches for it are duplicates.
+    /// </summary>
     public IReadOnlyList<TripletBatch> Take(int step)
     {
         _lastStepDone = step;

@@ -5,15 +5,15 @@ using SelfJudge.Preferences.Methods;
 
 namespace SelfJudge.Runs.Stages;
 
-/// <summary>What a step has to learn from that the prompts have handed over.</summary>
-/// <param name="Batches">Of every prompt, in their order.</param>
+/// <summary>The material of a step, made from the batches that its prompts handed over.</summary>
+/// <param name="Batches">The batch of every prompt, in prompt order.</param>
 /// <param name="Fresh">The triplets that are learned from.</param>
 /// <param name="Stale">How many were refused.</param>
 /// <param name="Objective">Null where nothing is left to learn from.</param>
 internal sealed record TripletStep(IReadOnlyList<TripletBatch> Batches, IReadOnlyList<Triplet> Fresh, int Stale, Objective? Objective)
 {
-    /// <param name="version">The policy's, which on-policy methods go by.</param>
-    /// <param name="klCoefficient">What PPO's penalty costs at this step.</param>
+    /// <param name="version">The policy's version, by which on-policy methods check staleness.</param>
+    /// <param name="klCoefficient">The coefficient of PPO's penalty at this step.</param>
     public static TripletStep Of(StageRecipe stage, IReadOnlyList<TripletBatch> batches, long version, double? klCoefficient)
     {
         int? allowed = stage.Spec.IsOnPolicy ? stage.MaxStaleness : null;
