@@ -79,7 +79,7 @@ internal sealed class Reproduction(string root, StageRuns stages, IReadOnlyList<
     private void Write(double minutes)
     {
         var baseline = RunsOf(("sft", "SFT")).Select(r => stages.Measured(r[^1]).Answers[1]).ToList();
-        var reproduced = tables.Select(t => TableFigures.Of(t, cell =>
+        var reproduced = tables.Select(t => TableFigures.Of(stages.Departs.Length == 0 ? t : t.WithoutRemarks(), cell =>
             [.. RunsOf((cell.Recipe, cell.Stage)).Select(r => stages.Measured(r[^1]))], baseline, SecondsOf([t]))).ToList();
         var recipes = StagesOf(tables).Select(s => s.Recipe).Distinct().Order(StringComparer.Ordinal)
             .Select(r => (r, File.ReadAllText(ShippedRecipes.PathOf(r)))).ToList();

@@ -10,7 +10,7 @@ public static class TablesReport
     /// <param name="prompts">Held-out prompts that every policy answered.</param>
     /// <param name="seconds">Of all runs together.</param>
     /// <param name="recipes">Name and text of every recipe that was run.</param>
-    /// <param name="departs">In what the runs are not these recipes'; empty where they are.</param>
+    /// <param name="departs">How the runs differ from these recipes; empty if they do not.</param>
     public static string Render(IReadOnlyList<ReproducedTable> tables, int seeds, int prompts, double seconds,
         IReadOnlyList<(string Name, string Text)> recipes, string departs = "")
     {
@@ -23,14 +23,11 @@ public static class TablesReport
         html.Append($"<h1>The paper's tables, reproduced on the built-in world</h1><p class=lead>Lee et al. 2024 · {seeds} "
             + $"{(seeds == 1 ? "seed" : "seeds")} · {prompts} held-out prompts · {seconds / 60:0.0} min of runs · SelfJudge.Actors "
             + $"{typeof(TablesReport).Assembly.GetName().Version!.ToString(3)}</p>");
-        html.Append($"<p>The paper aligns Llama-2-7B on HH-Helpful and UltraFeedback and has GPT-4 judge; here a model of some two "
-            + $"hundred thousand parameters learns the built-in world, whose oracle judges. The figures cannot agree; whether what the "
-            + $"paper found holds is what is compared. Win rates are against the SFT model of the same seed on the same prompts, ties as "
-            + $"half; the paper's are its own, on AlpacaEval. Means are over seeds and prompts, with 95 % intervals over "
-            + $"{TablesMarkdown.Over(seeds)}. A finding is tested by the paired difference: <i>clear</i> if its interval leaves zero "
-            + $"out.</p>");
+        html.Append($"<p>The paper aligns Llama-2-7B on HH-Helpful and UltraFeedback, and GPT-4 judges. Here a model of about two "
+            + $"hundred thousand parameters learns the built-in world, and its oracle judges. The figures are therefore not comparable; "
+            + $"this report tests whether the paper's claims hold. {TablesMarkdown.Method(seeds)}</p>");
         if (departs.Length > 0)
-            html.Append($"<p><b>Not by the recipes as they are:</b> {Text(departs)}</p>");
+            html.Append($"<p><b>These runs differ from the recipes:</b> {Text(departs)}</p>");
         Summary(html, tables);
         foreach (var table in tables)
             Table(html, table);
@@ -40,12 +37,11 @@ public static class TablesReport
 
     private static void Settings(StringBuilder html, IReadOnlyList<(string Name, string Text)> recipes)
     {
-        html.Append("<h2>Settings</h2><p>Every method's settings stand in its recipe, commented. Steps, prompts and samples of the "
-            + "methods that sample are the same wherever the paper's are. Learning rates, and the beta of preference losses, are those of "
-            + "the grid below that came to the best gold score, for judges to the best accuracy, on validation prompts, which are neither "
-            + "trained on nor measured here; <code>reproduce --settings</code> makes the grid again. Self-Judge by another judge, or by "
-            + "principles, has Self-Judge's settings, PPO by a judge's likelihood has PPO's, every JSFT model the rate of the plain one, "
-            + "and the small and large models have the medium one's.</p>");
+        html.Append("<h2>Settings</h2><p>The recipes below hold every method's settings. Methods that sample have equal steps, prompts "
+            + "and samples wherever the paper's do. The recipes' learning rates and betas were chosen from this grid, by the best gold "
+            + "score (for judges, the best accuracy) on separate validation prompts. This run did not repeat that search; "
+            + "<code>reproduce --settings</code> does. Variants of Self-Judge, PPO and JSFT use the settings of the plain method, and the "
+            + "small and large models use those of the medium one.</p>");
         html.Append("<table><tr><th>recipe<th class=text>stage<th>learning rates<th>betas<th>priors</tr>");
         foreach (var grid in SettingGrid.All.Where(g => recipes.Any(r => r.Name == g.Recipe)))
             html.Append($"<tr><td>{Text(grid.Recipe)}<td class=text>{Text(string.Join(", ", grid.Stages))}<td>"
@@ -58,52 +54,48 @@ public static class TablesReport
 
     private static void Summary(StringBuilder html, IReadOnlyList<ReproducedTable> tables)
     {
-        html.Append("<h2>What holds</h2><table class=holds><tr><th>table<th class=text>the paper's finding<th>holds<th>clearly<th>minutes "
-            + "of runs</tr>");
+        html.Append("<h2>Comparisons in this run</h2><table class=holds><tr><th>table<th class=text>claim<th>confirmed<th>contradicted"
+            + "<th>undecided<th>minutes of runs</tr>");
         foreach (var table in tables.Where(t => t.Claims.Count > 0))
-            html.Append($"<tr><td>{Text(table.Table.Name)}<td class=text>{Text(table.Table.Finding)}<td>"
-                + $"{table.Claims.Count(c => c.Holds)} of {table.Claims.Count}<td>{table.Claims.Count(c => c.Holds && c.IsClear)}<td>"
+            html.Append($"<tr><td>{Text(table.Table.Name)}<td class=text>{Text(table.Table.AttributedFinding)}<td>"
+                + $"{table.Count(ClaimOutcome.Holds)}<td>{table.Count(ClaimOutcome.Fails)}<td>{table.Count(ClaimOutcome.Undecided)}<td>"
                 + $"{table.Seconds / 60:0.0}</tr>");
-        html.Append("</table><p class=soft>Minutes are of all runs that a table needs, over the seeds; tables share runs, and each is "
-            + "made once.</p>");
+        html.Append("</table><p class=soft>The minutes cover all runs that a table needs, over all seeds. Tables share runs.</p>");
     }
+
+    private static string Shown(ClaimOutcome? outcome) => outcome switch
+    {
+        null => "",
+        ClaimOutcome.Undecided => outcome.Value.Label(),
+        _ => $"<span class={(outcome == ClaimOutcome.Holds ? "yes" : "no")}>{outcome.Value.Label()}</span>",
+    };
 
     private static void Table(StringBuilder html, ReproducedTable reproduced)
     {
         var table = reproduced.Table;
         var departs = table.Departs.Length > 0 ? $" <span class=soft>{Text(table.Departs)}</span>" : "";
-        html.Append($"<h2>{Text(table.Name)}: {Text(table.Title)}</h2><p>{Text(table.Finding)}{departs}</p>");
+        html.Append($"<h2>{Text(table.Name)}: {Text(table.Title)}</h2><p>{Text(table.AttributedFinding)}{departs}</p>")
+            .Append($"<p>{reproduced.Tally}</p>");
         if (table.Id.StartsWith("figure", StringComparison.Ordinal))
             Charts(html, reproduced);
-        html.Append("<table class=cells><tr><th><th class=text>metric<th>paper<th>here<th>95 %<th>ordering<th "
+        html.Append("<table class=cells><tr><th><th class=text>metric<th>paper<th>here<th>95 %<th>claims<th "
             + "class=text>budget<th>seconds</tr>");
         foreach (var row in reproduced.Rows)
-        {
-            var ordering = row.OrderingHolds switch
-            {
-                true => "<span class=yes>holds</span>",
-                false => "<span class=no>does not</span>",
-                null => "",
-            };
             html.Append($"<tr><td>{Text(row.Row)}<td class=text>{row.Metric.Label()}")
                 .Append($"<td>{(row.Paper is { } paper ? row.Metric.Show(paper) : "")}<td>{row.Metric.Show(row.Mean)}")
-                .Append($"<td>{row.Metric.Show(row.Ci95)}<td>{ordering}")
+                .Append($"<td>{row.Metric.Show(row.Ci95)}<td>{Shown(reproduced.OutcomeOf(row))}")
                 .Append($"<td class=\"text soft\">{Text(row.BudgetText())}<td>{row.Seconds:0}</tr>");
-        }
         html.Append("</table>");
         if (reproduced.Claims.Count == 0)
             return;
-        html.Append("<table><tr><th>finding<th>difference<th>95 %<th>here</tr>");
+        html.Append("<table><tr><th>comparison<th>difference<th>95 %<th>here</tr>");
         foreach (var c in reproduced.Claims)
-        {
-            var holds = c.Holds ? "<span class=yes>holds</span>" : "<span class=no>does not hold</span>";
             html.Append($"<tr><td>{Text(c.Claim.Statement)}, {c.Claim.Metric.Label()}<td>{c.Claim.Metric.Show(c.Difference.Mean)}")
                 .Append($"<td>{c.Claim.Metric.Show(c.Difference.Low)} to {c.Claim.Metric.Show(c.Difference.High)}")
-                .Append($"<td>{holds}{(c.IsClear ? ", clear" : ", not clear")}</tr>");
-        }
+                .Append($"<td>{Shown(c.Outcome)}</tr>");
         html.Append("</table>");
         foreach (var reason in reproduced.Reasons)
-            html.Append($"<p><b>Otherwise than the paper:</b> {Text(reason)}</p>");
+            html.Append($"<p><b>Possible reason, not tested by this run:</b> {Text(reason)}</p>");
     }
 
     // Rows "JM, N = 4" and "round 2" are points of a line; the x axis is the number at their end, 0 where there is none.

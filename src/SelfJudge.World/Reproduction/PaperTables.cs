@@ -59,7 +59,7 @@ public sealed record PaperCell(string Row, PaperMetric Metric, double? Paper, st
 /// <param name="Terms">Rows by their weights in the sum.</param>
 public sealed record PaperClaim(PaperMetric Metric, string Statement, IReadOnlyList<(double Weight, string Row)> Terms, double Margin = 0)
 {
-    /// <summary>Where it comes out otherwise here: why, as far as it is known.</summary>
+    /// <summary>A possible reason for it to fail here. It describes the setup, and states no result.</summary>
     public string Otherwise { get; init; } = "";
 
     /// <summary>One row is above another.</summary>
@@ -77,7 +77,7 @@ public sealed record PaperClaim(PaperMetric Metric, string Statement, IReadOnlyL
 
 /// <summary>A table or figure of the paper.</summary>
 /// <param name="Finding">What the paper concludes from it.</param>
-/// <param name="Departs">In what it is another thing here.</param>
+/// <param name="Departs">How the setup here differs from the paper's.</param>
 public sealed record PaperTable(string Id, string Title, string Finding, string Departs, IReadOnlyList<PaperCell> Cells,
     IReadOnlyList<PaperClaim> Claims)
 {
@@ -87,10 +87,14 @@ public sealed record PaperTable(string Id, string Title, string Finding, string 
     /// <summary>The built-in world that it is reproduced in.</summary>
     public WorldName World { get; init; } = WorldName.Meadow;
 
-    /// <summary>The table in a world. What explains a finding that came out otherwise was found on meadow, and says nothing of
-    /// others.</summary>
-    public PaperTable In(WorldName world) => world == World ? this
-        : this with { World = world, Claims = [.. Claims.Select(c => c with { Otherwise = "" })] };
+    /// <summary>Its finding with its source, so that nobody reads it as a result of the run.</summary>
+    public string AttributedFinding => $"{(Id == Beside ? "The paper's claim" : "The claim under test")}: \"{Finding}\"";
+
+    /// <summary>The table in a world. The remarks describe meadow, so they are dropped in any other.</summary>
+    public PaperTable In(WorldName world) => world == World ? this : WithoutRemarks() with { World = world };
+
+    /// <summary>The table for runs with changed recipes, which the remarks do not describe.</summary>
+    public PaperTable WithoutRemarks() => this with { Claims = [.. Claims.Select(c => c with { Otherwise = "" })] };
 
     /// <summary>"Table 1", "Figure 4".</summary>
     public string Name => Id.StartsWith("figure", StringComparison.Ordinal) ? "Figure" + Id[6..] : "Table " + Id;
@@ -104,8 +108,8 @@ public static class PaperTables
     private static readonly IReadOnlyList<PaperTable> Known =
     [
         Table("1", "Self-Judge against its baselines", "Self-Judge is above every baseline.",
-            "RSO has the JM as judge of the SFT model's samples, ReST, RAFT and RLHF a reward model, as in the paper. Its SFT model and "
-                + "its JM learned further answers too (table 2), here those of the pairs.",
+            "As in the paper, RSO uses the JM to judge the SFT model's samples, and ReST, RAFT and RLHF use a reward model. The paper's "
+            + "SFT model and JM also learned further answers (table 2); these learned only the pairs' answers.",
             [
                 Win("SFT", 24.75, "sft", "SFT"),
                 Win("DPO", 35.14, "dpo-sft", "DPO from SFT"),
@@ -117,9 +121,9 @@ public static class PaperTables
             ],
             Above("Self-Judge", "SFT", "DPO", "RLHF", "RSO", "ReST", "RAFT")),
         Table("1-equal", "Every method with as many samples", "Self-Judge is above every baseline, and its own tournament adds to that.",
-            "Not in the paper, whose Self-Judge has two samples a prompt where RSO, ReST and RAFT have eight. Here all that sample have "
-                + "eight. Self-Judge learns from its champion against one who lost in the first round, with a likelihood anchor, and the "
-                + "likelihood of samples counts beside the judge; baselines have that too where validation prompts were for it.",
+            "This table is not in the paper, where Self-Judge has two samples a prompt and RSO, ReST and RAFT have eight. Here every "
+            + "method that samples has eight. Self-Judge learns its champion against a first-round loser, with a likelihood anchor and a "
+            + "prior. RSO and ReST have a prior too, chosen on validation prompts.",
             [
                 Win("SFT", null, "sft", "SFT"),
                 Win("DPO", null, "dpo-sft", "DPO from SFT"),
@@ -135,8 +139,8 @@ public static class PaperTables
         Table("2", "Judges and what they were taught",
             "A judge that also learned to answer is above a judge alone and above a reward model; answers beyond the pairs help the "
             + "policy, not the judge.",
-            "The paper's further answers are those of HH's online split, which an aligned model wrote; here a better writer than that of "
-                + "the pairs wrote them.",
+            "The paper's further answers come from HH's online split, which an aligned model wrote. Here a better writer of the built-in "
+            + "world writes them.",
             [
                 Accuracy("RM", 66.11, "rm", "RM"),
                 Accuracy("JM, judgments alone", 66.49, "judge-only", "Judge only"),
@@ -152,7 +156,7 @@ public static class PaperTables
                 PaperClaim.Above(PaperMetric.WinRate, "JM, JSFT and further answers", "JM, JSFT"),
             ]),
         Table("3", "RLHF by a judge's likelihood",
-            "The likelihood of the judge token against a blank response is no reward: RLHF by it is below RLHF by a reward model.",
+            "The judge token's likelihood against a blank response is a worse reward for RLHF than a reward model's score.",
             "The paper's third JM, with further answers (28.5), is left out.",
             [
                 Win("RM", 33.46, "ppo", "PPO"),
@@ -161,7 +165,7 @@ public static class PaperTables
             ],
             Above("RM", "JM, judgments alone", "JM, JSFT")),
         Table("4", "Offline, off-policy, on-policy",
-            "With one and the same judge, on-policy learning is above off-policy, and that above offline.", "",
+            "With the same judge, on-policy learning beats off-policy learning, which beats offline learning.", "",
             [
                 Win("Offline", 28.57, "dpo", "DPO"),
                 Win("Off-policy", 32.03, "off-policy", "Off-policy"),
@@ -169,8 +173,8 @@ public static class PaperTables
             ],
             [PaperClaim.Above(PaperMetric.WinRate, "On-policy", "Off-policy"),
                 PaperClaim.Above(PaperMetric.WinRate, "Off-policy", "Offline")]),
-        Table("5", "Principles and rationales", "Judging by principle adds to a judge, and rationales add to that.",
-            "UltraFeedback's four principles are those of the world; its rationales are grades.",
+        Table("5", "Principles and rationales", "Judging by principle improves a judge, and rationales improve it further.",
+            "The world has UltraFeedback's four principles, and uses grades as rationales.",
             [
                 Accuracy("RM", 79.9, "rm", "RM"),
                 Accuracy("JM", 80.5, "jm", "JM"),
@@ -187,7 +191,7 @@ public static class PaperTables
                 PaperClaim.Above(PaperMetric.WinRate, "JM", "JM-P"),
                 PaperClaim.Above(PaperMetric.WinRate, "JM-PR", "JM-P"),
             ]),
-        Table("6", "Self-rejection on top", "A tournament of 16 of its own answers adds to either model.", "",
+        Table("6", "Self-rejection on top", "A tournament among 16 of its own answers improves either model.", "",
             [
                 Win("SFT", 68.99, "sft", "SFT"),
                 Win("DPO", 80.25, "dpo-sft", "DPO from SFT"),
@@ -229,8 +233,8 @@ public static class PaperTables
             ]),
         Table("9", "The policy as its own judge",
             "Judging by the policy as it changes is slightly worse than by the frozen model, and far above none.",
-            "The paper's JM learned further answers too, this one did not. The oracle as judge, which the paper leaves to OAIF, is shown "
-            + "beside; it is also what measures.",
+            "The paper's JM also learned further answers; this one did not. The table adds the oracle as a judge (OAIF). Note that the "
+            + "oracle also measures the results.",
             [
                 Win("JM", 20.26, "jsft", "JSFT"),
                 Win("judged by the policy", 42.38, "dynamic-judge", "Self-Judge dynamic"),

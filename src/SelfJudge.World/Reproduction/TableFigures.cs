@@ -38,7 +38,7 @@ public sealed record TableRow
     public IReadOnlyList<double>? Ci95 { get; init; }
     public required int Seeds { get; init; }
 
-    /// <summary>Whether every finding of the paper that names this row came out here; null where none does.</summary>
+    /// <summary>Whether the means alone agree with every claim that names this row; null if none does.</summary>
     public bool? OrderingHolds { get; init; }
     public required IReadOnlyDictionary<string, double> Budget { get; init; }
     public required double Seconds { get; init; }
@@ -61,15 +61,50 @@ public sealed record TestedClaim(PaperClaim Claim, Estimate Difference, int Valu
 
     /// <summary>Whether its interval is wholly on one side of zero, or of the margin below it; a single value has none.</summary>
     public bool IsClear => Values > 1 && (Difference.Low > -Claim.Margin || Difference.High < -Claim.Margin);
+
+    /// <summary>What the run shows. Only the interval decides: a mean on one side of zero is not enough.</summary>
+    public ClaimOutcome Outcome => !IsClear ? ClaimOutcome.Undecided : Holds ? ClaimOutcome.Holds : ClaimOutcome.Fails;
+}
+
+/// <summary>What a run shows about a claim, from the best outcome to the worst.</summary>
+public enum ClaimOutcome
+{
+    Holds,
+
+    /// <summary>The interval allows both that it holds and that it fails.</summary>
+    Undecided,
+
+    Fails,
+}
+
+/// <summary>How an outcome is written.</summary>
+public static class ClaimOutcomes
+{
+    public static string Label(this ClaimOutcome outcome) => outcome switch
+    {
+        ClaimOutcome.Holds => "holds",
+        ClaimOutcome.Fails => "does not hold",
+        _ => "undecided",
+    };
 }
 
 /// <summary>A table of the paper with its figures and ours.</summary>
 /// <param name="Seconds">Of all runs that it needs, over the seeds. Tables share runs.</param>
 public sealed record ReproducedTable(PaperTable Table, IReadOnlyList<TableRow> Rows, IReadOnlyList<TestedClaim> Claims, double Seconds)
 {
-    /// <summary>Why findings of the paper came out otherwise, as far as it is known.</summary>
-    public IEnumerable<string> Reasons => Claims.Where(c => !c.Holds && c.Claim.Otherwise.Length > 0).Select(c => c.Claim.Otherwise)
-        .Distinct();
+    /// <summary>Possible reasons for the claims that clearly fail.</summary>
+    public IEnumerable<string> Reasons =>
+        Claims.Where(c => c.Outcome == ClaimOutcome.Fails && c.Claim.Otherwise.Length > 0).Select(c => c.Claim.Otherwise).Distinct();
+
+    /// <summary>The outcomes of its comparisons, counted in a sentence.</summary>
+    public string Tally => $"Comparisons in this run: {Count(ClaimOutcome.Holds)} confirmed, {Count(ClaimOutcome.Fails)} contradicted, "
+        + $"{Count(ClaimOutcome.Undecided)} undecided.";
+
+    public int Count(ClaimOutcome outcome) => Claims.Count(c => c.Outcome == outcome);
+
+    /// <summary>The worst outcome among the claims that name a row; null if none does.</summary>
+    public ClaimOutcome? OutcomeOf(TableRow row) =>
+        Claims.Where(c => c.Claim.Metric == row.Metric && c.Claim.Terms.Any(t => t.Row == row.Row)).Max(c => (ClaimOutcome?)c.Outcome);
 }
 
 /// <summary>Turns what was measured into the paper's tables.</summary>

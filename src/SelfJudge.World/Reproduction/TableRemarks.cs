@@ -2,7 +2,7 @@ using System.Collections.Frozen;
 
 namespace SelfJudge.World.Reproduction;
 
-/// <summary>Why findings of the paper come out otherwise here, as far as it is known: <c>recipes/remarks.md</c>.</summary>
+/// <summary>Possible reasons for claims of the paper to fail here: <c>recipes/remarks.md</c>.</summary>
 public static class TableRemarks
 {
     private const string File = "remarks.md", Heading = "## ";

@@ -34,7 +34,7 @@ public sealed class TablesReportTests
         Assert.Contains("<h2>Table 6: A &lt;title&gt;</h2>", html);
         Assert.Contains("<td>80.8<td>0.0<td>0.0 to 0.0<td><span class=yes>holds</span>", html);
         Assert.Contains("<td>84.5<td>100.0", html);
-        Assert.Contains("<td>1 of 1<td>1<td>2.0</tr>", html);
+        Assert.Contains("<td>1<td>0<td>0<td>2.0</tr>", html);
         Assert.Contains("1.5 min of runs", html);
         Assert.Contains("1,920 prompts", html);
         Assert.Contains("stages: &lt;none&gt;", html);
@@ -43,19 +43,20 @@ public sealed class TablesReportTests
         var text = TablesMarkdown.Render([table], 2, 2, 90);
         Assert.Contains("| alone | win rate, % | 80.8 | 0.0 | 0.0 to 0.0 | 1,920 prompts |", text);
         Assert.Contains("| alone | length, words |  | 12.5 | 6.1 to 18.9 | 1,920 prompts |", text);
-        Assert.Contains("| N = 16 above alone, win rate, % | 100.0 | 100.0 to 100.0 | holds, clear |", text);
-        Assert.Contains("95 % intervals over both", text);
-        Assert.Contains("95 % intervals over prompts alone", TablesMarkdown.Render([table], 1, 2, 90));
+        Assert.Contains("| N = 16 above alone, win rate, % | 100.0 | 100.0 to 100.0 | holds |", text);
+        Assert.Contains("95 % intervals are over seeds and prompts", text);
+        Assert.Contains("95 % intervals are over prompts alone", TablesMarkdown.Render([table], 1, 2, 90));
     }
 
     [Fact]
     public void What_departs_from_the_recipes_is_said()
     {
         var table = Reproduced(0.4, 0.9);
-        Assert.Contains("<b>Not by the recipes as they are:</b> --set a=&lt;b&gt;",
+        Assert.Contains("<b>These runs differ from the recipes:</b> --set a=&lt;b&gt;",
             TablesReport.Render([table], 2, 2, 90, [], "--set a=<b>"));
-        Assert.Contains(@"**Not by the recipes as they are:** --set a=\<b>", TablesMarkdown.Render([table], 2, 2, 90, "--set a=<b>"));
-        Assert.DoesNotContain("Not by the recipes", TablesMarkdown.Render([table], 2, 2, 90));
+        Assert.Contains(@"**These runs differ from the recipes:** --set a=\<b>",
+            TablesMarkdown.Render([table], 2, 2, 90, "--set a=<b>"));
+        Assert.DoesNotContain("differ from the recipes", TablesMarkdown.Render([table], 2, 2, 90));
     }
 
     [Theory]
@@ -118,11 +119,57 @@ public sealed class TablesReportTests
     public void What_came_out_the_other_way_is_said()
     {
         var table = Reproduced(0.9, 0.4);
-        Assert.Contains("<span class=no>does not hold</span>, clear", TablesReport.Render([table], 2, 2, 90, []));
-        Assert.Contains("0 of 1", TablesReport.Render([table], 2, 2, 90, []));
-        Assert.Contains("<b>Otherwise than the paper:</b> The judge is &lt;fooled&gt;.", TablesReport.Render([table], 2, 2, 90, []));
-        Assert.Contains(@"**Otherwise than the paper:** The judge is \<fooled>.", TablesMarkdown.Render([table], 2, 2, 90));
+        Assert.Contains("<span class=no>does not hold</span></tr>", TablesReport.Render([table], 2, 2, 90, []));
+        Assert.Contains("<td>0<td>1<td>0<td>2.0</tr>", TablesReport.Render([table], 2, 2, 90, []));
+        Assert.Contains("<b>Possible reason, not tested by this run:</b> The judge is &lt;fooled&gt;.",
+            TablesReport.Render([table], 2, 2, 90, []));
+        Assert.Contains(@"**Possible reason, not tested by this run:** The judge is \<fooled>.",
+            TablesMarkdown.Render([table], 2, 2, 90));
         Assert.Empty(Reproduced(0.4, 0.9).Reasons);
         Assert.Contains("**does not hold**", TablesMarkdown.Render([table], 2, 2, 90));
+    }
+
+    [Theory]
+    [InlineData(0.02)]
+    [InlineData(-0.02)]
+    public void A_difference_whose_interval_includes_zero_is_undecided_and_gets_no_reason(double mean)
+    {
+        var table = Reproduced(0.4, 0.9) with { Claims = [new(Table.Claims[0], new Estimate(mean, mean - 0.1, mean + 0.1), 4)] };
+        var (html, text) = (TablesReport.Render([table], 2, 2, 90, []), TablesMarkdown.Render([table], 2, 2, 90));
+        Assert.Contains("| undecided |", text);
+        Assert.Contains("<td>0<td>0<td>1<td>2.0</tr>", html);
+        Assert.Equal(3, Regex.Count(html, "<td>undecided<")); // the comparison and its two rows
+        Assert.DoesNotContain("<span class=yes>", html);
+        Assert.All([html, text], page =>
+        {
+            Assert.Contains("Comparisons in this run: 0 confirmed, 0 contradicted, 1 undecided.", page);
+            Assert.DoesNotContain("does not hold", page);
+            Assert.DoesNotContain("fooled", page);
+        });
+    }
+
+    [Theory]
+    [InlineData("6", "The paper's claim")]
+    [InlineData("1-equal", "The claim under test")]
+    public void A_finding_is_quoted_with_its_source_and_never_stated_as_the_runs_own(string id, string source)
+    {
+        var table = Reproduced(0.9, 0.4) with { Table = Table with { Id = id } };
+        var html = System.Net.WebUtility.HtmlDecode(TablesReport.Render([table], 2, 2, 90, []));
+        Assert.All([html, TablesMarkdown.Render([table], 2, 2, 90)], page =>
+        {
+            Assert.Contains($"{source}: \"It adds.\"", page);
+            Assert.DoesNotContain("It adds.", page.Replace($"{source}: \"It adds.\"", "", StringComparison.Ordinal));
+            Assert.Contains("Comparisons in this run: 0 confirmed, 1 contradicted, 0 undecided.", page);
+        });
+    }
+
+    [Fact]
+    public void A_row_shows_the_worst_outcome_of_the_claims_that_name_it()
+    {
+        var table = Reproduced(0.4, 0.9);
+        TestedClaim Tested(double low, double high) => new(Table.Claims[0], new Estimate((low + high) / 2, low, high), 4);
+        var undecided = table with { Claims = [Tested(0.1, 0.2), Tested(-0.1, 0.2)] };
+        Assert.Equal([ClaimOutcome.Undecided, ClaimOutcome.Undecided, null], table.Rows.Select(undecided.OutcomeOf));
+        Assert.Equal(ClaimOutcome.Fails, (table with { Claims = [Tested(-0.2, -0.1), .. undecided.Claims] }).OutcomeOf(table.Rows[0]));
     }
 }

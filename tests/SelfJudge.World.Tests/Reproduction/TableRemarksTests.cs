@@ -22,7 +22,7 @@ public sealed class TableRemarksTests
     {
         Assert.Equal(TableRemarks.All["Figure 5: round 2 above round 1, win rate, %"],
             TableRemarks.All["Figure 5: round 3 above round 2, win rate, %"]);
-        Assert.StartsWith("Of the preferences that later rounds learn, the oracle",
+        Assert.StartsWith("Later rounds may learn from preferences that the oracle",
             TableRemarks.All["Figure 5: round 3 above round 2, win rate, %"]);
     }
 }
