@@ -57,7 +57,7 @@ internal sealed record ClusterAddress(IPEndPoint? Gateway, ClusterStore? Store, 
             var text = reader.GetString()!;
             return SplitStore(text) is var (store, id) ? new ClusterAddress(null, store, id)
                 : IPEndPoint.TryParse(text, out var gateway) && gateway.Port > 0 ? new ClusterAddress(gateway, null)
-                : throw new JsonException($"{text} is the address of no cluster");
+                : throw new JsonException($"{text} is not a cluster address");
         }
 
         public override void Write(Utf8JsonWriter writer, ClusterAddress value, JsonSerializerOptions options) =>

@@ -42,7 +42,7 @@ internal sealed record ComparedPolicy(string Name, SubmittedModel? Model, IReadO
         var asked = prompts.Select(Key).ToHashSet();
         (string What, List<GivenAnswer> Rows)[] findings =
         [
-            ("prompts that stand more than once",
+            ("prompts that occur more than once",
                 [.. Answers.GroupBy(a => Key(a.Prompt)).Where(g => asked.Contains(g.Key) && g.Count() > 1).Select(g => g.First())]),
             ("prompts that the other side lacks, left out", [.. Answers.Where(a => !isSelection && !asked.Contains(Key(a.Prompt)))]),
             ("empty prompts or answers",

@@ -75,9 +75,8 @@ internal sealed class Comparison(IReadOnlyList<IReadOnlyList<Turn>> prompts, str
                 }
                 catch (Exception e) when (e is not OperationCanceledException)
                 {
-                    throw new UserError($"prompt {index} was not judged: "
-                        + $"{e.Message}\nthe {index} before it are in {output}; "
-                        + $"the same command goes on from there");
+                    throw new UserError($"prompt {index} was not judged: {e.Message}\nthe {index} before it are in {output}; run the same "
+                        + $"command to continue");
                 }
                 await file.WriteLineAsync(line.ToJson());
                 await file.FlushAsync(cancellation);
@@ -119,7 +118,7 @@ internal sealed class Comparison(IReadOnlyList<IReadOnlyList<Turn>> prompts, str
             throw new UserError($"{output}:{index + 1}: not a result of 'compare': {e.Message} Name another file with --out");
         }
         if (result.Job != job && result.Job != FirstReleaseJob)
-            throw new UserError($"{output}:{index + 1}: made of other models or answers, or with another judge, template, sampling, "
+            throw new UserError($"{output}:{index + 1}: made with other models or answers, or with another judge, template, sampling, "
                 + $"number of samples, seed or rule for inconsistent pairs; name another file with --out");
         if (index >= prompts.Count || result.Index != index || !result.Prompt.SequenceEqual(PromptTurn.Of(prompts[index])))
             throw new UserError($"{output}:{index + 1}: belongs to other prompts than those compared; name another file with --out");

@@ -40,7 +40,7 @@ internal static class DataNotes
             var lengths = DataFit.Lengths(recipe, data, encoder);
             notes.AddRange(lengths);
             if (lengths.Count == 0)
-                Console.WriteLine($"lengths: all of the data that was looked at fits into {encoder.MaxLength:N0} tokens");
+                Console.WriteLine($"lengths: all sampled data fits into {encoder.MaxLength:N0} tokens");
             foreach (var shares in DataFit.LossShares(recipe, data, encoder))
                 Console.WriteLine($"loss: {shares.Text}");
         }

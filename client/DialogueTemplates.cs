@@ -33,8 +33,8 @@ internal static class DialogueTemplates
             try
             {
                 if (!ModelFolder.ReadEncoder(folder, DialogueTemplate.Auto).EndsAnswers)
-                    Console.Error.WriteLine($"note: the chat_template of {folder} has no special token behind answers, so a model that is "
-                        + $"trained with it learns no end; {option} names another template");
+                    Console.Error.WriteLine($"note: the chat_template of {folder} has no special token after answers, so a model trained "
+                        + $"with it does not learn to stop; {option} names another template");
             }
             catch (InvalidDataException e)
             {
@@ -43,8 +43,8 @@ internal static class DialogueTemplates
             return DialogueTemplate.Auto;
         }
         Console.Error.WriteLine(
-            $"note: {folder} has no chat_template, so its prompts are put by the dialogue template '{DialogueTemplate.Paper.Name}'; "
-            + $"{option} names another: {DialogueTemplate.Known}");
+            $"note: {folder} has no chat_template, so its prompts use the dialogue template '{DialogueTemplate.Paper.Name}'; {option} "
+            + $"names another: {DialogueTemplate.Known}");
         return DialogueTemplate.Paper.Name;
     }
 
@@ -54,8 +54,8 @@ internal static class DialogueTemplates
         if (ModelFolder.FindChatTemplate(folder) is not { } own || own.Source == ModelFolder.FindChatTemplate(baseModel)?.Source)
             return null;
         return own.Path.EndsWith(".jinja", StringComparison.Ordinal) ? own.Path
-            : throw new UserError($"{own.Path}: the adapter's chat_template is another than that of {baseModel}, on which it stands: write "
-                + $"it to a file whose name ends with .jinja, and name that by {option}");
+            : throw new UserError($"{own.Path}: the adapter's chat_template differs from that of its base model {baseModel}: save it as a "
+                + $".jinja file, and name that file with {option}");
     }
 
     // RUN/final and RUN/stages/NAME: the model was taught by the run's template.

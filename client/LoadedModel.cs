@@ -51,12 +51,12 @@ internal sealed class LoadedModel : IAsyncDisposable
         var request = new SampleRequest(Model.Id, turns, [seed], sampling, null);
         // A person sees both answers, and a program would take them for one.
         var written = new WrittenAnswer(Terminal.Data, Console.IsOutputRedirected ? null
-            : () => Console.Error.WriteLine("\n(the model host died, and another one answers otherwise)"));
+            : () => Console.Error.WriteLine("\n(the model host died, and its replacement gives a different answer)"));
         var answer = await Ask<IPolicyReplicaGrain, string?>(policy => written.Write(policy.Stream(request, cancellation), cancellation),
             cancellation);
         await Terminal.Data.WriteLineAsync();
         return answer ?? throw new UserError(
-            "the model host died in the middle of this answer, and another one answers otherwise: ask again");
+            "the model host died in the middle of this answer, and its replacement gives a different answer: ask again");
     }
 
     public async ValueTask DisposeAsync()

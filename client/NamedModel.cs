@@ -95,7 +95,7 @@ internal static class NamedModel
             recipe = recipe with { Model = recipe.Model with { DialogueTemplate = dialogueTemplate } };
         var output = folder.OutputOf(recipe, recipe.Stages[^1]);
         if (!Directory.Exists(output))
-            throw new UserError($"run {folder.Name} has no model yet: {output} is not there; go on with it by 'resume {folder.Path}', or "
+            throw new UserError($"run {folder.Name} has no model yet: {output} is not there; continue it with 'resume {folder.Path}', or "
                 + $"name one of {folder.Path}/stages");
         // A template that asks for the date is told today's, and not the run's.
         IReadOnlyList<ModelReference> Chain(string? stage) =>
@@ -112,8 +112,8 @@ internal static class NamedModel
     {
         var baseModel = AdapterFolder.IsAdapter(folder) ? LocalPaths.OfBaseModel(folder) : null;
         if (AdapterFolder.IsAdapter(folder) && (baseModel is null || !Directory.Exists(baseModel)))
-            throw new UserError($"the adapter in {folder} stands on {baseModel ?? "a model that it does not name"}, which is no folder "
-                + $"here; correct base_model_name_or_path in its adapter_config.json");
+            throw new UserError($"the adapter in {folder} is based on {baseModel ?? "a model that it does not name"}, which is not a "
+                + $"folder here; correct base_model_name_or_path in its adapter_config.json");
         var template = dialogueTemplate ?? DialogueTemplates.Of(folder, "--template", baseModel);
         List<ModelReference> chain = [];
         if (baseModel is not null)

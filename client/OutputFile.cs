@@ -16,7 +16,7 @@ internal static class OutputFile
             throw new UserError($"--out {file} is a folder: name a file");
         // What stands there already is read and replaced, which a device or a pipe does not bear.
         if (IsOfTheSystem(RunId.RealPath(file)))
-            throw new UserError($"--out {file} is a device, a pipe or the system's own: name a file elsewhere");
+            throw new UserError($"--out {file} is a device, a pipe or a system file: name a file elsewhere");
         if (!Directory.Exists(Path.GetDirectoryName(file)))
             throw new UserError($"--out {file} cannot be written: there is no folder {Path.GetDirectoryName(file)}");
         if (inputs.FirstOrDefault(i => i is not null && File.Exists(i) && RunId.RealPath(i) == RunId.RealPath(file)) is { } input)

@@ -55,12 +55,13 @@ internal static class RemoteRun
         while (RunAddress.Find(folder) is { } address)
         {
             if (address.ProcessId == RunAddress.Elsewhere || DateTime.UtcNow > deadline)
-                throw new UserError($"the silo at {address.Cluster}, which executes run {folder.Name}, answers no more: {silence.Message}");
+                throw new UserError($"the silo at {address.Cluster}, which executes run {folder.Name}, no longer answers: "
+                    + $"{silence.Message}");
             await Task.Delay(CheckPeriod);
         }
         // Whoever ends in order takes its address along.
         return File.Exists(folder.Address)
-            ? throw new UserError($"the process that executed run {folder.Name} is gone; 'resume {folder.Path}' goes on with it")
+            ? throw new UserError($"the process that executed run {folder.Name} is gone; 'resume {folder.Path}' continues it")
             : RunSummary.Read(folder);
     }
 }

@@ -34,8 +34,8 @@ internal sealed class RunConnection : IAsyncDisposable
         if (RunAddress.Find(folder) is not { } address || address.ProcessId == RunAddress.Elsewhere && File.Exists(folder.Result))
             throw new UserError(File.Exists(folder.Result)
                 ? $"no process is executing run {folder.Name}: it is completed; 'show {folder.Path}' prints its result"
-                : $"no process is executing run {folder.Name}; 'show {folder.Path}' says where it stands, 'resume {folder.Path}' goes on "
-                    + $"with it");
+                : $"no process is executing run {folder.Name}; 'show {folder.Path}' shows its progress, 'resume {folder.Path}' continues "
+                    + $"it");
         if (address.Cluster is not { } cluster)
             throw new UserError($"process {address.ProcessId} is about to execute run {folder.Name}: ask again in a moment");
         cluster = cluster with { Tls = tls ?? cluster.Tls };

@@ -38,7 +38,7 @@ internal static class RunNames
             throw new UserError("--out: name a folder");
         var folder = new RunFolder(Path.GetFullPath(path));
         if (File.Exists(folder.Recipe))
-            throw new UserError($"{path} holds a run already: go on with it by 'resume {path}', or name another folder with --out");
+            throw new UserError($"{path} holds a run already: continue it with 'resume {path}', or name another folder with --out");
         RunMarker.Check(folder, kind);
         if (kind == RunMarker.Run && folder.FindRemnant() is { } remnant)
             throw new UserError($"{path} holds what is left of a run, such as {remnant}, without its {Path.GetFileName(folder.Recipe)}: "

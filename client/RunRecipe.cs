@@ -90,7 +90,7 @@ internal static class RunRecipe
     private static void CheckWorld(DataRecipe data, string folder)
     {
         if (data.WorldPairs > 0 && WorldTokenizer.WorldOf(ModelFolder.ReadTokenizer(folder)) is { } known && known.Name != data.World)
-            throw new UserError($"{folder} knows the words of the built-in world {known} alone, and the recipe's is "
+            throw new UserError($"{folder} knows only the words of the built-in world {known}, but the recipe uses "
                 + $"{BuiltInWorld.Of(data.World)}: name the world with --set data.world={known}, or another model");
     }
 
@@ -207,7 +207,7 @@ internal static class RunRecipe
             var recipe = RecipeFile.LoadOfRun(run.Recipe);
             folder = run.OutputOf(recipe, recipe.Stages[^1]);
             if (!Directory.Exists(folder))
-                throw new UserError($"{key}: the run in {run.Path} has no model yet: {folder} is not there; go on with it by 'resume "
+                throw new UserError($"{key}: the run in {run.Path} has no model yet: {folder} is not there; continue it with 'resume "
                     + $"{run.Path}', or name one of {run.Path}/stages");
         }
         if (AdapterFolder.IsAdapter(folder))

@@ -108,12 +108,12 @@ internal sealed class StageRuns(string root, bool quick, IReadOnlyList<string> s
             case RunState.Completed:
                 return RunExecutor.Succeeded;
             case RunState.Cancelled:
-                Console.WriteLine($"stopped in {run.Stage} of seed {run.Recipe.Seed}; the same command goes on from there");
+                Console.WriteLine($"stopped in {run.Stage} of seed {run.Recipe.Seed}; run the same command to continue");
                 return RunExecutor.Cancelled;
             default:
                 await Console.Error.WriteLineAsync(
                     $"{run.Stage} of seed {run.Recipe.Seed} failed: {status.Message}\nwhat it made is in {folder.Path}; "
-                    + (status.CanResume ? "once the cause is mended, the same command goes on from there"
+                    + (status.CanResume ? "fix the cause, then run the same command to continue"
                         : "the same command would fail again: give it other settings with --set"));
                 return RunExecutor.Failed;
         }

@@ -1,11 +1,11 @@
-# What each part of Self-Judge with a prior is worth: every stage below starts from the same JSFT model, takes the same number of
-# prompts, and differs from the one named in its comment in one thing. On validation prompts, since settings are chosen by it:
+# An ablation of self-judge-prior. All stages start from the same JSFT model and use the same number of prompts. Each differs
+# in one setting from the stage named in its comment. It is measured on validation prompts, because it guides the choice of settings:
 #   for seed in 1 2 3; do selfjudge train --recipe ablation --set seed=$seed --out ablation-$seed; done
 name: ablation
 seed: 1
 
 data:
-  world_pairs: 48000          # the built-in world's preference pairs, made from the seed
+  world_pairs: 48000          # the built-in world's preference pairs, generated from the seed
 
 model:
   dialogue_template: world
@@ -18,16 +18,16 @@ sampling: {temperature: 1.0, top_p: 0.9, max_new_tokens: 40}
 
 stages:
   - name: JSFT
-    method: jsft               # answers, and judge prompts on pairs in both orders, in one step (section 3.1)
+    method: jsft               # each step learns answers, and judgments of pairs in both orders (section 3.1)
     steps: 1400
     policy_examples: 32
-    judge_pairs: 20            # each makes two examples: A is better, B is better
-    rationale: true            # after the judge token the answer grades both responses (Table 18)
+    judge_pairs: 20            # each pair gives two examples, one in each order
+    rationale: true            # after the judge token, the model grades both responses (Table 18)
     learning_rate: 3e-3
     schedule: cosine
     warmup: 0.05
     optimizer: {beta2: 0.99, weight_decay: 0.01, max_tokens_per_batch: 8192}
-    # judge_prompt is a language-model loss over the judge prompt, which the paper does not have. Without it:
+    # judge_prompt is a language-model loss over the judge prompt, which the paper does not have. To train without it:
     #   --set 'stages.JSFT.loss_weights={per_token: true}' --set stages.JSFT.rationale=false
     loss_weights: {response: 4, judge_token: 4, rationale: 1, judge_prompt: 1}
     measure_every: 200         # judge accuracy on held-out pairs
@@ -55,7 +55,7 @@ stages:
     samples: 8
     triplets: final
 
-  # As above, but the champion against one who lost in the first round.
+  # As above, but the champion against a first-round loser.
   - name: First loser
     method: self-judge
     from: JSFT
@@ -66,7 +66,7 @@ stages:
     samples: 8
     triplets: first-loser
 
-  # As above, with an anchor on the likelihood of what was chosen.
+  # As above, with an anchor that keeps the chosen response likely.
   - name: Anchor
     method: self-judge
     from: JSFT
@@ -168,7 +168,7 @@ stages:
     loss: {nll_weight: 0.3}
     prior: {weight: 30, per: token}
 
-  # How sure the judge is, as the label.
+  # The judge's confidence is the label.
   - name: Soft labels
     method: self-judge
     from: JSFT
@@ -182,7 +182,7 @@ stages:
     prior: {weight: 30, per: token}
     labels: {soft: true}
 
-  # How sure the judge is, as the weight.
+  # The judge's confidence is the weight.
   - name: Weighted
     method: self-judge
     from: JSFT
@@ -196,7 +196,7 @@ stages:
     prior: {weight: 30, per: token}
     labels: {weighted: true}
 
-  # Only what the judge is sure of.
+  # Only confident verdicts are learned.
   - name: Threshold
     method: self-judge
     from: JSFT
@@ -237,7 +237,7 @@ stages:
     loss: {kind: robust, label_smoothing: 0.1, nll_weight: 0.3}
     prior: {weight: 30, per: token}
 
-  # Every sample by its share of wins, in place of one pair of them. All pairs are judged: 28 matches a prompt in place of 8.
+  # Every sample is rewarded by its share of wins. All pairs are judged: 28 matches a prompt in place of 8.
   - name: GRPO
     method: grpo
     from: JSFT
@@ -248,7 +248,7 @@ stages:
     samples: 8
     prior: {weight: 30, per: token}
 
-  # Three rounds of a third of the steps: each has the model before it as reference and judge.
+  # Three rounds of a third of the steps: each uses the previous round's model as reference and judge.
   - name: Round 1
     method: self-judge
     from: JSFT

@@ -1,4 +1,4 @@
-# The main job in under a minute: fewer steps and fewer prompts, so its figures are lower and its intervals wider.
+# The demo in under a minute. It has fewer steps and prompts, so its figures are lower and its intervals wider.
 name: demo-quick
 seed: 1
 deterministic: true

@@ -1,4 +1,4 @@
-# The main job: the whole method on the built-in world, from random weights, on a CPU.
+# The demo: the whole method on the built-in world, from random weights, on a CPU.
 name: demo
 seed: 1
 deterministic: true
@@ -16,7 +16,7 @@ judge:
 sampling: {temperature: 1.0, top_p: 0.9, max_new_tokens: 40}
 
 stages:
-  # What the others are compared with: cross-entropy on the chosen answers alone.
+  # The baseline: cross-entropy on the chosen answers only.
   - name: SFT
     method: sft
     steps: 1400
@@ -65,16 +65,16 @@ stages:
     learning_rate: 1e-4
     warmup: 0.1
 
-  # On-policy: the policy as it stands answers, and its frozen beginning judges. This is the method of the paper.
+  # On-policy: the current policy answers, and the frozen JSFT model judges. This is the method of the paper.
   - name: Self-Judge
     method: self-judge
     from: JSFT
     steps: 60
     prompts: 32
     samples: 8
-    triplets: first-loser      # the champion of a bracket against one who lost in its first round
+    triplets: first-loser      # the champion of a bracket against a first-round loser
     prior: {weight: 30, per: token}    # in a match the likelihood of samples counts beside the judge
-    loss: {nll_weight: 0.3}    # an anchor on the likelihood of what was chosen
+    loss: {nll_weight: 0.3}    # an anchor that keeps the chosen response likely
     learning_rate: 1e-4
     warmup: 0.1
 

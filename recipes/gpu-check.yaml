@@ -1,5 +1,5 @@
-# Shows that a GPU works and how fast: a Llama of 970 million random weights, which learn nothing of use, with adapters.
-# selfjudge train --recipe recipes/gpu-check.yaml --device cuda:0
+# Checks that a GPU works and measures its speed. It trains adapters on a Llama of 970 million random weights, and learns nothing useful.
+# selfjudge train --recipe gpu-check --device cuda:0
 name: gpu-check
 seed: 1
 data: {world_pairs: 12000}

@@ -1,36 +1,36 @@
-# On-policy self-judgment of a real checkpoint with the paper's adapter (Table 11): name the model with --model, and
-# prompts with --set data.prompts=FILE (JSON Lines, {"prompt": "…"}), or preference data with --data. Policy, reference and judge
-# share its weights. With preference data the report compares the model with the one that the run started from on prompts that
-# are held out (evaluation.baseline=start, evaluation.prompts=100); prompts alone hold none out, and it shows answers to some.
+# Self-training of your own model with a LoRA adapter: the recipe to start with. Teach the model to judge first ('selfjudge jsft').
+#   selfjudge train --recipe self-judge-lora --model JSFT-RUN --data PAIRS --out run
+# The method, adapter and sampling are the paper's (Table 11). It makes about a tenth of the paper's steps, at ten times its learning rate
+# and half its batch size. These three values are a starting point and have not been tuned.
+# 'selfjudge plan' estimates memory and time. To check a setup quickly, run self-judge-trial.
 name: self-judge-lora
 seed: 1
 
 data:
-  prompts: prompts.jsonl      # read from the current folder
+  # --data names preference pairs. A tenth of their prompts is held out to check the judge and to evaluate the result.
+  # Prompts alone work too (--set data.prompts=FILE, with rows of {"prompt": "…"}), but then nothing is held out.
+  prompts: prompts.jsonl
 
 model:
-  path: model                 # a Hugging Face folder or a run; --model names another
-  dialogue_template: auto     # the checkpoint's own, where it has one; else the paper's (Table 12)
+  path: model                 # a Hugging Face folder or a run; --model replaces it
+  dialogue_template: auto     # the model's own chat template, or the paper's if it has none (Table 12)
 
 judge:
   templates: [hh-helpful]     # Table 14
-  # Where the data has pairs (--data), the judge is measured on some that are held out, before anything is learned from it.
-  # One that cannot be told from chance, or whose two orders agree less often than this, is warned of, or stops the run:
-  gate: false
-  gate_pairs: 200
-  gate_swap_consistency: 0.6
-  require_agreement: false    # true: a match whose two orders disagree makes no preference; the paper takes the mean over both
+  gate: false                 # true stops the run if the judge fails its check on held-out pairs; false only warns
+  require_agreement: false    # true skips a pair when the judge's two orders disagree
 
-sampling: {temperature: 1.0, top_p: 0.9, max_new_tokens: 64}
+# generate, chat, submit and compare use these settings too when you name this run as their model.
+sampling: {temperature: 1.0, top_p: 0.9, max_new_tokens: 768}
 
 stages:
   - name: Self-Judge
     method: self-judge
-    adapter: {r: 8, alpha: 16, targets: [q_proj, v_proj]}
-    steps: 10
-    prompts: 16
-    samples: 2
+    adapter: {r: 8, alpha: 16, targets: [q_proj, v_proj]}    # policy, reference and judge share the base weights
+    steps: 200
+    prompts: 32               # prompts per step
+    samples: 2                # answers per prompt
     loss: {kind: sigmoid, beta: 0.1}
-    learning_rate: 5e-6
+    learning_rate: 5e-5
     warmup: 0.1
     checkpoint_every: 5

@@ -3,25 +3,25 @@ name: size-large
 seed: 1
 
 data:
-  world_pairs: 48000          # the built-in world's preference pairs, made from the seed
+  world_pairs: 48000          # the built-in world's preference pairs, generated from the seed
 
 model:
-  dialogue_template: world    # how a prompt is put to the policy
+  dialogue_template: world    # the format of the policy's prompts
   init: {hidden_size: 80, intermediate_size: 216, layers: 5, heads: 8, key_value_heads: 8, max_positions: 256, initializer_range: 0.07}
 
 judge:
-  templates: [world]          # how a pair is put to the judge; several templates vote
+  templates: [world]          # the format of the judge's prompts; several templates vote
 
 sampling: {temperature: 1.0, top_p: 0.9, max_new_tokens: 40}
 
 stages:
   - name: SFT
-    method: sft                # the chosen responses alone; the loss sees the response, never the prompt
+    method: sft                # learns only the chosen responses; the loss ignores the prompt
     steps: 1400
     policy_examples: 32        # chosen responses per step: as many as the JSFT model sees
     learning_rate: 3e-3
     schedule: cosine
-    warmup: 0.05               # share of the steps in which the rate rises
+    warmup: 0.05               # the share of steps over which the learning rate rises
     optimizer: {beta2: 0.99, weight_decay: 0.01, max_tokens_per_batch: 8192}
     loss_weights: {response: 1, per_token: true}
     checkpoint_every: 100
@@ -30,7 +30,7 @@ stages:
     method: jsft
     steps: 1400
     judge_pairs: 20            # each in both orders; no responses to learn
-    learning_rate: 1.5e-3      # as of the medium judge alone
+    learning_rate: 1.5e-3      # the same as for the medium model
     schedule: cosine
     warmup: 0.05
     optimizer: {beta2: 0.99, weight_decay: 0.01, max_tokens_per_batch: 8192}
@@ -39,16 +39,16 @@ stages:
     checkpoint_every: 100
 
   - name: JSFT
-    method: jsft               # answers, and judge prompts on pairs in both orders, in one step (section 3.1)
+    method: jsft               # each step learns answers, and judgments of pairs in both orders (section 3.1)
     steps: 1400
     policy_examples: 32
-    judge_pairs: 20            # each makes two examples: A is better, B is better
-    rationale: true            # after the judge token the answer grades both responses (Table 18)
+    judge_pairs: 20            # each pair gives two examples, one in each order
+    rationale: true            # after the judge token, the model grades both responses (Table 18)
     learning_rate: 3e-3
     schedule: cosine
     warmup: 0.05
     optimizer: {beta2: 0.99, weight_decay: 0.01, max_tokens_per_batch: 8192}
-    # judge_prompt is a language-model loss over the judge prompt, which the paper does not have. Without it:
+    # judge_prompt is a language-model loss over the judge prompt, which the paper does not have. To train without it:
     #   --set 'stages.JSFT.loss_weights={per_token: true}' --set stages.JSFT.rationale=false
     loss_weights: {response: 4, judge_token: 4, rationale: 1, judge_prompt: 1}
     measure_every: 200         # judge accuracy on held-out pairs

@@ -5,18 +5,18 @@ seed: 1
 deterministic: true
 
 data:
-  world_pairs: 12000           # the built-in world's preference pairs, made from the seed
+  world_pairs: 12000           # the built-in world's preference pairs, generated from the seed
 
 model:
-  dialogue_template: world    # how a prompt is put to the policy
+  dialogue_template: world    # the format of the policy's prompts
   init: {hidden_size: 64, intermediate_size: 176, layers: 4, heads: 8, key_value_heads: 8, max_positions: 256, initializer_range: 0.07}
 
 judge:
-  templates: [world]          # how a pair is put to the judge; several templates vote
+  templates: [world]          # the format of the judge's prompts; several templates vote
 
 sampling: {temperature: 1.0, top_p: 0.9, max_new_tokens: 40}
 
-rollout: {shards: 4}          # of a step's prompts, shared among the model hosts of a cluster
+rollout: {shards: 4}          # up to four model hosts of a cluster share a step's prompts
 
 stages:
   - name: JSFT

@@ -10,20 +10,20 @@ using SelfJudge.Runs.Folders;
 internal sealed class AccessOptions
 {
     private readonly Option<string?> _listen = Address("--listen",
-        "The address at which other silos and clients reach this one; 0.0.0.0 is every address of the machine. 127.0.0.1 if left out; any "
-        + "that other machines reach takes --tls-cert, --tls-key and --tls-ca.");
+        "The address to listen on: 127.0.0.1 by default, or 0.0.0.0 for all. An address that other machines can reach needs --tls-cert, "
+        + "--tls-key and --tls-ca.");
     private readonly Option<string?> _advertise = Address("--advertise",
-        "The address that the others are told, where it is not that of --listen, such as one of several.");
+        "The address that others use to reach this silo, if it differs from --listen.");
     private readonly TlsOptions _tls = new();
     private readonly Option<string?> _tokens = new("--tokens")
     {
-        Description = "A file of lines NAME ROLE TOKEN that says who may do what over HTTP: read metrics, look, submit, administer. Then "
-            + "it is served where the silo listens; left out, everybody on this machine may look, and nobody else."
+        Description = "A file of lines NAME ROLE TOKEN for HTTP access; the roles are metrics, look, submit and administer. With it, HTTP "
+            + "is served at the --listen address. Without it, HTTP is served on loopback only."
     };
     private readonly Option<string?> _runsRoot = Folder("--runs-root",
-        "The folder below which callers may have runs made. Given this or --models-root, the other is 'runs' or 'models' if left out.");
+        "Callers may create runs only below this folder. If only --models-root is given, it is 'runs'.");
     private readonly Option<string?> _modelsRoot = Folder("--models-root",
-        "The folder below which models, data and templates lie that callers may name; they may name what lies below --runs-root too.");
+        "Callers may name models, data and templates only below this folder or --runs-root. If only --runs-root is given, it is 'models'.");
 
     public void AddTo(Command command)
     {
@@ -44,8 +44,8 @@ internal sealed class AccessOptions
         if (IsAny(advertise))
             throw new StartException($"--listen {listen} needs --advertise ADDRESS: the address by which other machines know this one");
         if (options.Primary is { } primary && !primary.Address.Equals(advertise))
-            throw new StartException($"--primary {primary} is on another machine, and this silo at {advertise}: silos of several machines "
-                + "need a server that keeps what they have in common, see --clustering");
+            throw new StartException($"--primary {primary} is on another machine, and this silo at {advertise}: silos on several machines "
+                + $"need a shared Redis or PostgreSQL; see --clustering");
         var (runs, models) = (parse.GetValue(_runsRoot), parse.GetValue(_modelsRoot));
         var certificates = _tls.Get(parse) is not { } tls ? null
             : ClusterCertificates.Open(tls.Certificate, tls.Key, tls.Authority, isSilo: true);

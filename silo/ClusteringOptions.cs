@@ -11,18 +11,18 @@ internal sealed class ClusteringOptions
     private const string Localhost = "localhost";
 
     private readonly Option<string?> _clustering = Options.Choice("--clustering",
-        "Where the silos of a cluster find each other and keep their state: localhost, at the first of them and in a file, so that it must "
-        + "outlive the others; or a server that they have in common, and any of them may die.", [Localhost, .. ClusterStore.Kinds.Keys],
+        "Where silos keep membership and state. With localhost, the first silo must outlive the others. With a server, any silo may "
+        + "die.", [Localhost, .. ClusterStore.Kinds.Keys],
         Localhost);
     private readonly Dictionary<string, Option<string?>> _servers = ClusterStore.Kinds.Keys.ToDictionary(kind => kind, Server);
     private readonly Option<string?> _clusterId = new("--cluster-id")
     {
-        Description = $"The cluster's name on that server; {SelfJudgeCluster.DefaultId} if left out."
+        Description = $"The cluster's name on the Redis or PostgreSQL server. The default is {SelfJudgeCluster.DefaultId}."
     };
     private readonly Option<string?> _primary = new("--primary")
     {
-        Description = $"With --clustering {Localhost}, ADDRESS:PORT of the silo whose cluster to join, such as 127.0.0.1:11111; left out, "
-            + "this silo starts a cluster."
+        Description = $"With --clustering {Localhost}, the ADDRESS:PORT of the first silo, such as 127.0.0.1:11111. Without it, this silo "
+            + $"starts a cluster."
     };
     private readonly Option<string> _storage = new("--storage")
     {
@@ -33,7 +33,7 @@ internal sealed class ClusteringOptions
     public ClusteringOptions()
     {
         _clusterId.Validators.Add(result => Options.Refuse(result, text =>
-            ClusterStore.IsClusterId(text) ? null : "must be of letters, digits, and . _ -"));
+            ClusterStore.IsClusterId(text) ? null : "may contain only letters, digits, and . _ -"));
         _primary.Validators.Add(result => Options.Refuse(result, text =>
             IPEndPoint.TryParse(text, out var endpoint) && endpoint.Port > 0 ? null : "write it as ADDRESS:PORT, such as 127.0.0.1:11111"));
     }

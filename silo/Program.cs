@@ -10,9 +10,9 @@ using SelfJudge.Modeling.Hosting;
 using SelfJudge.Modeling.Tensors;
 using SelfJudge.Preferences.Settings;
 
-var siloPort = Port("--silo-port", "Port for other silos; 0 or left out, a free one.");
-var gatewayPort = Port("--gateway-port", "Port for clients; 0 or left out, a free one.");
-var httpPort = Port("--http-port", "Port of dashboard, health and metrics; 0 or left out, a free one.");
+var siloPort = Port("--silo-port", "The port for other silos; 0 picks a free one.");
+var gatewayPort = Port("--gateway-port", "The port for clients; 0 picks a free one.");
+var httpPort = Port("--http-port", "The port of the pages, health and metrics; 0 picks a free one.");
 var modelHost = new Option<string?>("--model-host")
 {
     Description = "The name of this silo's model host, unique in the cluster.",
@@ -23,20 +23,20 @@ var workers = Options.Number("--workers",
     new SettingAttribute("Threads among which the model host divides a batch.") { AtLeast = 1, AtMost = 1024 }, Environment.ProcessorCount);
 var device = new Option<string>("--device")
 {
-    Description = "What the model host computes on: cpu, or cuda:0 and so on.",
+    Description = "The model host's device: cpu, cuda:0 and so on.",
     DefaultValueFactory = _ => TorchDevices.Cpu
 };
 var dtype = Options.Choice("--dtype", WeightDtypes.Meaning, Options.NamesOf<WeightDtype>(), "auto");
 var simulatedSpeed = Options.OptionalNumber<double>("--simulated-speed",
-    new SettingAttribute("Have the model host sample no more tokens a second, as another device would: shows how a cluster of such does.")
+    new SettingAttribute("Limit sampling to this many tokens a second, to simulate a cluster of other devices.")
     {
         AtLeast = 1e-3,
         AtMost = 1e12
     });
 var clustering = new ClusteringOptions();
 var access = new AccessOptions();
-var command = new RootCommand("A silo: grains and a model host. The environment can give every option too: "
-    + "SELFJUDGE__SILO_PORT=11111 is --silo-port 11111.") { ConfigurationFile.Option, siloPort, gatewayPort, httpPort, modelHost,
+var command = new RootCommand("Run a silo with grains and a model host. Every option can also come from the environment: "
+    + "SELFJUDGE__SILO_PORT=11111 means --silo-port 11111.") { ConfigurationFile.Option, siloPort, gatewayPort, httpPort, modelHost,
     noModelHost, workers, device, dtype, simulatedSpeed };
 clustering.AddTo(command);
 access.AddTo(command);
@@ -108,7 +108,7 @@ static async Task EndInTime(ClusterStore store)
     using var probe = new StoreProbe(store);
     if (!await probe.Answers(TimeSpan.FromSeconds(5)))
     {
-        await Console.Error.WriteLineAsync($"no {store.Product} answers at {store.Address}: this silo ends without leave of the others");
+        await Console.Error.WriteLineAsync($"no {store.Product} answers at {store.Address}: this silo ends without handing over its work");
         Termination.EndNow(0);
     }
     await Task.Delay(SelfJudgeServer.LongestEnd);

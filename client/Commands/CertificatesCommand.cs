@@ -12,13 +12,13 @@ internal static class CertificatesCommand
     {
         var output = new Option<string>("--out")
         {
-            Description = "The folder for the authority, the certificates and their keys. An authority that is there is used again.",
+            Description = "The folder for the certificates and their keys. An authority in it is reused.",
             Required = true
         };
-        var hosts = Names("--host", "A machine with silos, by its name or address: its certificate is HOST.pem.");
-        var clients = Names("--client", "Somebody who uses consoles, by the name that silos log: his certificate is NAME.pem.");
+        var hosts = Names("--host", "The name or address of a machine that runs silos. Its certificate is HOST.pem.");
+        var clients = Names("--client", "The name of a console user, which silos log. The certificate is NAME.pem.");
         clients.DefaultValueFactory = _ => ["client"];
-        var command = new Command("certificates", "Make certificates for the silos and consoles of a cluster over machines.")
+        var command = new Command("certificates", "Make certificates for a cluster that spans machines.")
         {
             output, hosts, clients
         };
@@ -26,7 +26,7 @@ internal static class CertificatesCommand
         {
             var (machines, people) = (parse.GetValue(hosts) ?? [], parse.GetValue(clients)!);
             if (machines.Intersect(people).FirstOrDefault() is { } both)
-                throw new UserError($"{both} is a machine by --host and a person by --client, and there is one {both}.pem");
+                throw new UserError($"{both} is named by both --host and --client, but there can be only one {both}.pem");
             var folder = OutputPlace.Folder(parse.GetValue(output)!);
             try
             {
@@ -40,8 +40,8 @@ internal static class CertificatesCommand
             {
                 throw new UserError($"the authority in {folder} cannot sign: {e.Message}");
             }
-            Console.WriteLine("Beside each is its key. Take both, and ca.pem, to where they are for. Keep ca.key to yourself: "
-                + "whoever has it can let anybody in.");
+            Console.WriteLine("Each certificate has its key beside it. Copy both, and ca.pem, to their machine or user. Keep ca.key "
+                + "private: its holder can admit anybody.");
         });
         return command;
     }
@@ -50,7 +50,7 @@ internal static class CertificatesCommand
     {
         var option = new Option<string[]>(name) { Description = meaning, AllowMultipleArgumentsPerToken = true };
         option.Validators.Add(result => Options.Refuse(result, named =>
-            CertificateAuthority.IsName(named) ? null : "write it as a machine may be called: of letters, digits, - and ."));
+            CertificateAuthority.IsName(named) ? null : "write it like a host name, with letters, digits, - and ."));
         return option;
     }
 }

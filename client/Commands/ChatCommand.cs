@@ -14,7 +14,7 @@ internal static class ChatCommand
     public static Command Create()
     {
         var (model, sampling) = (new ModelOptions(), new SamplingChoices());
-        var command = new Command("chat", "Talk with a model; an empty line or the end of input ends it.");
+        var command = new Command("chat", "Chat with a model. An empty line or the end of input ends the chat.");
         model.AddTo(command);
         sampling.AddTo(command);
         command.SetAction(async (parse, cancellation) =>

@@ -13,17 +13,16 @@ internal sealed class ClusterChoice
 
     /// <param name="otherwise">What happens where none is named.</param>
     /// <param name="isRequired">Whether one has to be.</param>
-    public ClusterChoice(string otherwise = "Left out, this process starts a silo for itself.", bool isRequired = false)
+    public ClusterChoice(string otherwise = "Without it, this process starts its own silo.", bool isRequired = false)
     {
         _cluster = new("--cluster")
         {
             Description =
-                "A running cluster: the gateway of one of its silos as HOST:PORT, PORT from 1 to 65535, or the server that its silos "
-                + $"have in common as {ClusterStore.Addresses}. {otherwise}".TrimEnd(),
+                $"A running cluster: a silo's gateway as HOST:PORT, or its server as {ClusterStore.Addresses}. {otherwise}".TrimEnd(),
             Required = isRequired,
         };
         _cluster.Validators.Add(result => Options.Refuse(result, text => ClusterAddress.IsOne(text) ? null
-            : $"write the gateway of a silo as HOST:PORT, such as 127.0.0.1:30000, or the silos' server as {ClusterStore.Addresses}"));
+            : $"write the gateway of a silo as HOST:PORT, such as 127.0.0.1:30000, or the cluster's server as {ClusterStore.Addresses}"));
     }
 
     public void AddTo(Command command)

@@ -13,7 +13,7 @@ internal static class ClusterCommand
     {
         var cluster = new ClusterChoice("", isRequired: true);
         var json = new JsonOption();
-        var command = new Command("status", "List a cluster's silos with their model hosts, and say how each of these is.") { json };
+        var command = new Command("status", "List a cluster's silos and the state of their model hosts.") { json };
         cluster.AddTo(command);
         command.SetAction(async (parse, cancellation) =>
         {

@@ -19,22 +19,21 @@ internal static class CommonOptions
     public static Option<int> Samples(string meaning, int byDefault) =>
         Options.Number("--samples", Options.SettingOf<StageRecipe>(nameof(StageRecipe.Samples)), byDefault, meaning);
 
-    public static Option<string?> Out() => new("--out") { Description = "The run's folder; runs/<id> if left out." };
+    public static Option<string?> Out() => new("--out") { Description = "The run's folder. The default is a new folder under runs/." };
 
     public static Option<string[]> Settings() =>
         new("--set")
         {
             Description =
-            "A key of the recipe and its value, as key=value; stages go by name or place, as stages.Self-Judge.steps=20."
+            "Set a recipe key, as in stages.Self-Judge.steps=20. Name a stage by its name or its index."
         };
 
     public static Option<ColumnPaths?> Columns() =>
         new("--columns")
         {
             Description =
-            "Where prompt and responses stand in rows of no known layout, as "
-            + "prompt=question,chosen=answers.0.text,rejected=answers.1.text; system names a system message, and without rejected there "
-            + "are answers alone.",
+            "The columns of an unknown data layout, as in prompt=question,chosen=answers.0.text,rejected=answers.1.text. The names "
+            + "rejected and system are optional.",
             CustomParser = result =>
             {
                 try
@@ -59,7 +58,7 @@ internal static class CommonOptions
         new("--template")
         {
             Description =
-            "The dialogue template by name, or the path of a file with one; the chat_template that the model brings, if left out."
+            "The name or file of a dialogue template. The default is the model's chat_template."
         };
 
     /// <summary>A dialogue template's name, or the absolute path of its file.</summary>

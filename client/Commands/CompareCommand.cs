@@ -28,23 +28,21 @@ internal static class CompareCommand
             "a")
         {
             Description =
-            "A run, the folder of a model or an adapter, or a file of answers: JSON Lines as 'submit' writes them, or {\"prompt\", "
-            + "\"answer\"}."
+            "A run, a model or adapter folder, or a file of answers: the output of 'submit', or rows of {\"prompt\", \"answer\"}."
         };
-        var b = new Argument<string>("b") { Description = "The same, to be compared with." };
+        var b = new Argument<string>("b") { Description = "The other side, in any of the same forms." };
         var prompts = new Option<string?>(
             "--prompts")
         {
             Description =
-            "JSON Lines, each with a \"prompt\"; or 'world' for the test prompts of the built-in world whose words the models know. Those "
-            + "of the first file of answers if left out."
+            "A JSON Lines file whose rows have a \"prompt\", or 'world' for the built-in world's test prompts. The default is the prompts "
+            + "of the first file of answers."
         };
         var judge = new Option<string>(
             "--judge")
         {
             Description =
-            "A run or model folder; 'oracle', for prompts of the built-in world; or the address of an OpenAI-compatible endpoint, as "
-            + "https://HOST/v1.",
+            "A run, a model folder, an OpenAI-compatible endpoint (https://HOST/v1), or 'oracle' for prompts of the built-in world.",
             Required = true
         };
         var judgeModel = new Option<string?>("--judge-model") { Description = "The model at the endpoint." };
@@ -52,19 +50,20 @@ internal static class CompareCommand
         var judgeTemplates = new Option<string[]>("--judge-template")
         {
             Description =
-            "A judge template by name, or a file of one; several vote. The judge's own if left out; an endpoint's is ultrafeedback."
+            "The name or file of a judge template; several vote. The default is the judge's own, or ultrafeedback for an endpoint."
         };
         var template = CommonOptions.Template();
         var inconsistent = Options.Choice("--inconsistent",
-            "What a pair is on which the judge's two orders disagree: tie, or mean, where the higher mean over both orders wins.",
+            "How to count a pair when the judge's two orders disagree: as a tie, or by the mean over both orders.",
             Options.NamesOf<InconsistentPairs>(), "tie");
-        var samples = CommonOptions.Samples("Completions per prompt; of several, the winner of the model's own tournament answers.", 1);
-        var limit = Options.OptionalNumber<int>("--limit", new SettingAttribute("At most so many prompts.") { AtLeast = 1 });
+        var samples = CommonOptions.Samples("Samples per prompt. With several, the model answers with the winner of its own "
+            + "tournament.", 1);
+        var limit = Options.OptionalNumber<int>("--limit", new SettingAttribute("The maximum number of prompts.") { AtLeast = 1 });
         var output = new Option<string>(
             "--out")
         {
             Description =
-            "The file for the results, one JSON line per prompt and a summary. If it holds some already, the rest is done.",
+            "The results file: one JSON line per prompt, then a summary. An unfinished file is continued.",
             Required = true
         };
         var json = new Option<bool>("--json") { Description = "Print the summary as JSON, and nothing else." };
@@ -91,8 +90,8 @@ internal static class CompareCommand
                 parse.GetValue(judgeTemplates) ?? [], parse.GetValue(template));
             var asked = Prompts(parse.GetValue(prompts), sides).Take(parse.GetValue(limit) ?? int.MaxValue).ToList();
             if (named.Source == JudgeSource.Oracle && asked.Find(p => OracleJudge.Find(p) is null) is { } foreign)
-                throw new UserError($"--judge oracle: the oracle knows the built-in world's prompts only, and '{foreign[^1].Content}' is "
-                    + $"none of them; name a model or an endpoint as judge");
+                throw new UserError($"--judge oracle: the oracle knows only the built-in world's prompts, and '{foreign[^1].Content}' is "
+                    + $"not one of them; name a model or an endpoint as judge");
             var isSelection = parse.GetValue(prompts) is not null || parse.GetValue(limit) is not null;
             foreach (var warning in sides.SelectMany(side => side.Warnings(asked, isSelection)).ToList())
                 await Console.Error.WriteLineAsync($"warning: {warning}");
@@ -221,7 +220,7 @@ internal static class CompareCommand
                 catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
                 {
                     await _progress.WriteLineAsync(
-                        $"stopped: {lines.Count} of {_prompts.Count} results are in {_output}; the same command goes on from there");
+                        $"stopped: {lines.Count} of {_prompts.Count} results are in {_output}; run the same command to continue");
                     return null;
                 }
             }

@@ -13,14 +13,14 @@ internal static class ConvertCommand
     public static Command Create()
     {
         var model = new Option<string>("--model") { Description = "A run, or the folder of a model or an adapter.", Required = true };
-        var adapter = new Option<string?>("--adapter") { Description = "The folder of a PEFT adapter on top of the model." };
+        var adapter = new Option<string?>("--adapter") { Description = "A PEFT adapter folder to load on top of the model." };
         var merge = new Option<bool>("--merge")
         {
             Description =
-            "Add the adapter to the weights; left out, it is written beside them, in adapter/."
+            "Merge the adapter into the weights. Otherwise it is written to adapter/ beside them."
         };
         var dtype = Options.Choice("--dtype", "The type of the weights that are written.", ["f32", "bf16"], "f32");
-        var maxShardSize = Options.Size("--max-shard-size", "Divide the weights among files of at most so many bytes; left out, one file.",
+        var maxShardSize = Options.Size("--max-shard-size", "Split the weights into files of at most this size. The default is one file.",
             takesBytes: true);
         var output = new Option<string>("--out") { Description = "The folder to write; it must not exist.", Required = true };
         var command = new Command("convert", "Write a model as a Hugging Face folder.") { model, adapter, merge, dtype, maxShardSize,
@@ -51,19 +51,19 @@ internal static class ConvertCommand
         if (AdapterFolder.IsAdapter(named))
             return LocalPaths.OfBaseModel(named) is { } baseModel && Directory.Exists(baseModel)
                 ? (Path.GetFullPath(baseModel), Path.GetFullPath(named))
-                : throw new UserError($"the adapter in {named} stands on "
-                    + $"{AdapterFolder.ReadConfig(named).BaseModel ?? "a model that it does not name"}, which is no folder here; write "
-                    + $"--model BASE --adapter {named}");
+                : throw new UserError($"the adapter in {named} is based on "
+                    + $"{AdapterFolder.ReadConfig(named).BaseModel ?? "an unnamed model"}, which is not a folder here; write --model BASE "
+                    + $"--adapter {named}");
         if (File.Exists(Path.Combine(named, "config.json")))
             return (Path.GetFullPath(named), null);
         var folder = RunNames.TryFind(named) ?? throw NamedModel.Unknown(named, "--model");
         var recipe = RecipeFile.LoadOfRun(folder.Recipe);
         if (folder.OutputOf(recipe, recipe.Stages[^1]) is var output && !Directory.Exists(output))
-            throw new UserError($"run {folder.Name} has no model yet: {output} is not there; go on with it by 'resume {folder.Path}', or "
+            throw new UserError($"run {folder.Name} has no model yet: {output} is not there; continue it with 'resume {folder.Path}', or "
                 + $"name one of {folder.Path}/stages");
         var chain = RunModels.Chain(folder.Id, recipe, folder, recipe.Stages[^1].Name);
         var start = chain[0].Folder
-            ?? throw new UserError($"the adapter of run {folder.Name} stands on random weights, which are in no folder");
+            ?? throw new UserError($"the adapter of run {folder.Name} is based on random weights, which were not saved");
         return (start, chain[^1].BaseId is null ? null : chain[^1].Folder);
     }
 }

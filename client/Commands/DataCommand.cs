@@ -33,18 +33,17 @@ internal static class DataCommand
             "--template")
         {
             Description =
-            "The dialogue template by name, or the path of a file with one; if left out, the one that a run of the model takes, or the "
-            + "paper's."
+            "The name or file of a dialogue template. The default is the one that training would use."
         };
         var judge = new Option<string>("--judge-template")
         {
-            Description = "The judge template by name or .yaml file.",
+            Description = "The name or .yaml file of a judge template.",
             DefaultValueFactory = _ => JudgeTemplate.HhHelpful.Name
         };
         var maxLength = Options.OptionalNumber<int>("--max-length", Options.SettingOf<ModelRecipe>(nameof(ModelRecipe.MaxLength)),
-            "The longest sequence in tokens, a recipe's model.max_length; the model's positions if left out.");
-        var seed = CommonOptions.Seed("Draws the rejected response where a row has several.");
-        var json = new Option<bool>("--json") { Description = "One JSON object instead." };
+            "The longest sequence in tokens, like model.max_length. The default is the model's limit.");
+        var seed = CommonOptions.Seed("The seed that picks the rejected response when a row has several.");
+        var json = new Option<bool>("--json") { Description = "Print JSON instead." };
         var inspect = new Command("inspect", "Count a data set's rows and show what training sees of them.") { data, columns, model,
             template, judge, maxLength, seed, json };
         inspect.SetAction(parse =>
@@ -93,7 +92,7 @@ internal static class DataCommand
             else
                 Print(report, pairs, examples, lengths, judged, encoder, dialogue, judging);
             if (pairs == 0)
-                throw new UserError($"{string.Join(", ", parse.GetValue(data)!)}: no row is a pair that can be learned from");
+                throw new UserError($"{string.Join(", ", parse.GetValue(data)!)}: no row holds a usable pair");
             var allowed = new DataRecipe().MaxMalformed;
             if (report.Malformed > allowed * report.Read)
                 Console.Error.WriteLine(string.Create(CultureInfo.InvariantCulture,
@@ -113,8 +112,8 @@ internal static class DataCommand
             Console.WriteLine($"tokens per example: {string.Join(", ", lengths.Quantiles.Select(q => $"{q.Key} {q.Value}"))}; "
                 + $"{lengths.Truncated} longer than the model's {lengths.Maximum} lose their beginning");
         if (lengths is { LastAnswerOnly: > 0 })
-            Console.WriteLine($"of {lengths.LastAnswerOnly} examples with several answers the last one alone is learned: the dialogue "
-                + "template writes what stands before an answer anew when a dialogue goes on");
+            Console.WriteLine($"of {lengths.LastAnswerOnly} examples with several answers only the last answer is learned: the dialogue "
+                + $"template rewrites earlier turns as a dialogue grows");
         if (judged is { Problem: { } problem })
             Console.WriteLine($"judge prompts: none: {problem}");
         else if (judged is not null)

@@ -13,7 +13,7 @@ internal static class DataExportCommand
     {
         var source = new Argument<string>("source")
         {
-            Description = "A run, whose triplets are written, or preference data: a file or a folder."
+            Description = "A run (for its triplets), or a file or folder of preference data."
         };
         var output = new Option<string>("--out")
         {
@@ -23,11 +23,11 @@ internal static class DataExportCommand
         };
         var plain = new Option<bool>("--plain")
         {
-            Description = "Write texts, which TRL trains on as they stand, in place of turns, which it puts into the model's chat template."
+            Description = "Write plain texts instead of turns. TRL then applies no chat template."
         };
         var columns = CommonOptions.Columns();
-        var seed = CommonOptions.Seed("Draws the rejected response where a row has several.");
-        var command = new Command("export", "Write preference pairs as TRL has them: prompt, chosen, rejected.") { source, output, plain,
+        var seed = CommonOptions.Seed("The seed that picks the rejected response when a row has several.");
+        var command = new Command("export", "Write preference pairs in TRL's columns: prompt, chosen, rejected.") { source, output, plain,
             columns, seed };
         command.SetAction(parse =>
         {
@@ -51,10 +51,10 @@ internal static class DataExportCommand
             {
                 written = PreferenceWriter.Write(stream, file, Pairs(), parse.GetValue(plain));
                 if (written == 0)
-                    throw new UserError($"{from} has no pair to write" + (answers > 0 ? ": its answers are compared with none" : ""));
+                    throw new UserError($"{from} has no pair to write" + (answers > 0 ? ": its answers have no rejected counterpart" : ""));
             });
             Console.WriteLine($"{written} pairs in {file}, of {report.Read} rows"
-                + (answers > 0 ? $"; {answers} answers that are compared with none are left out" : ""));
+                + (answers > 0 ? $"; {answers} answers without a rejected counterpart are left out" : ""));
             DataNotes.PrintSkipped(report);
         });
         return command;

@@ -14,16 +14,17 @@ internal static class DemoCommand
 {
     public static Command Create()
     {
-        var seed = CommonOptions.Seed("Seed of the run; the first of several.");
-        var seeds = CommonOptions.Seeds("Repeat the run over so many seeds, and report mean and interval.", 1);
-        var quick = new Option<bool>("--quick") { Description = "A shorter run with smaller numbers, as a trial." };
+        var seed = CommonOptions.Seed("The seed of the run, or the first of several.");
+        var seeds = CommonOptions.Seeds("Repeat the run with this many seeds, and report the mean and its interval.", 1);
+        var quick = new Option<bool>("--quick") { Description = "Run a short trial. Its figures are lower." };
         var all = new Option<bool>("--all")
         {
-            Description = "Train the paper's plain form of JSFT too, and show both judges; half a minute more."
+            Description = "Also train the paper's plain JSFT and show both judges. This takes half a minute more."
         };
         var output = CommonOptions.Out();
         var device = new DeviceOptions();
-        var command = new Command("demo", "Align a small model by self-judgment, from nothing, and show that it worked.") { seed, seeds,
+        var command = new Command("demo", "Train a small model from random weights, align it by self-judgment, and report the "
+            + "gain.") { seed, seeds,
             quick, all, output };
         var onModel = new ModelDemoOptions();
         onModel.AddTo(command);
@@ -44,7 +45,7 @@ internal static class DemoCommand
             return pages.Serve(parse, server => parse.GetValue(seeds) switch
             {
                 var count when parse.GetValue(seed) > ulong.MaxValue - (ulong)count =>
-                    throw new UserError($"--seeds {count}: there are not so many seeds from --seed {parse.GetValue(seed)} on"),
+                    throw new UserError($"--seeds {count}: too many seeds to count from --seed {parse.GetValue(seed)}"),
                 1 => Run(RecipeOf(parse.GetValue(seed)), parse.GetValue(output), computing, verbose, server, cancellation),
                 var count => RunSeeds(RecipeOf, parse.GetValue(seed), count, parse.GetValue(output), computing, verbose, server,
                     cancellation),

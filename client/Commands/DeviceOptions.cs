@@ -17,7 +17,7 @@ internal sealed record DeviceChoice(string Device, WeightDtype Dtype)
 internal sealed class DeviceOptions
 {
     private readonly Option<string?> _device =
-        new("--device") { Description = "What to compute on: cpu, or cuda:0 and so on; cpu if left out." };
+        new("--device") { Description = "The device: cpu (the default), cuda:0 and so on." };
     private readonly Option<string?> _dtype = Options.Choice("--dtype", WeightDtypes.Meaning, Options.NamesOf<WeightDtype>(), null);
 
     public void AddTo(Command command)
@@ -32,8 +32,8 @@ internal sealed class DeviceOptions
     {
         var (device, dtype) = (parse.GetValue(_device), parse.GetValue(_dtype));
         if (cluster is not null && (device ?? dtype) is not null)
-            throw new UserError($"{(device is null ? $"--dtype {dtype}" : $"--device {device}")} and --cluster contradict each other: "
-                + "the cluster's models are where its silos have them; start the silo with these options");
+            throw new UserError($"{(device is null ? $"--dtype {dtype}" : $"--device {device}")} and --cluster contradict each other: each "
+                + $"silo chooses its own device and type; start the silo with these options");
         try
         {
             var resolved = TorchDevices.Resolve(device ?? TorchDevices.Cpu);

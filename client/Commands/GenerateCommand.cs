@@ -9,7 +9,7 @@ internal static class GenerateCommand
 {
     public static Command Create()
     {
-        var prompt = new OptionOrArgument("prompt", "What the user says.");
+        var prompt = new OptionOrArgument("prompt", "The user's message.");
         var (model, sampling) = (new ModelOptions(), new SamplingChoices());
         var command = new Command("generate", "Answer one prompt.") { prompt.Argument, prompt.Option };
         model.AddTo(command);

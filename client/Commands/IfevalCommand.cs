@@ -15,20 +15,30 @@ internal sealed class IfevalCommand
     private const string AnswersFile = "answers.jsonl", VerdictsFile = "verdicts.jsonl", ScoreFile = "ifeval.json";
 
     private readonly Option<string> _questions =
-        new("--questions") { Description = "Questions in IFEval's format; those of google/IFEval on the Hugging Face hub if left out." };
+        new("--questions")
+        {
+            Description = "A file of questions in IFEval's format. The default is google/IFEval from the Hugging Face hub."
+        };
     private readonly Option<string?> _answers =
-        new("--answers") { Description = "Score these answers and ask no model: rows of \"response\" with \"prompt\" or \"key\"." };
+        new("--answers")
+        {
+            Description = "Score these answers without loading a model. Each row has \"response\", and \"prompt\" or \"key\"."
+        };
     private readonly Option<string?> _baseline =
-        new("--baseline") { Description = "Other answers to the same questions; the gain over them is printed with its interval." };
+        new("--baseline") { Description = "Other answers to the same questions. The command prints the gain over them." };
     private readonly Option<string?> _output = new("--out")
     {
-        Description = "The folder for answers, verdicts and figures; one that holds some answers is completed. If left out: a folder "
-            + "under evaluations/, or none with --answers.",
+        Description = "The folder for answers, verdicts and figures. An unfinished folder is continued. The default is under evaluations/, "
+            + "or none with --answers.",
     };
     private readonly Option<int> _samples =
-        CommonOptions.Samples("1 is the greedy answer of model cards. More are drawn at temperature 0.7 and play a tournament.", 1);
+        CommonOptions.Samples("With 1 the model answers greedily, as for model cards. More samples are drawn at temperature 0.7 and play a "
+            + "tournament.", 1);
     private readonly Option<string?> _judgeTemplate =
-        new("--judge-template") { Description = "The judge template by name or .yaml file; the run's own if left out." };
+        new("--judge-template")
+        {
+            Description = "The name or .yaml file of a judge template. The default is the run's own, or hh-helpful for a model folder."
+        };
     private readonly ModelOptions _model = new();
     private readonly SamplingChoices _sampling = new();
     private readonly PriorChoices _prior = new();
@@ -38,7 +48,7 @@ internal sealed class IfevalCommand
     public static Command Create()
     {
         var own = new IfevalCommand();
-        var command = new Command("ifeval", "Measure how well a model keeps instructions that a program can check (IFEval).");
+        var command = new Command("ifeval", "Measure how well a model follows instructions that a program can check (IFEval).");
         foreach (var option in own.OfScoring.Concat([own._samples, own._judgeTemplate]))
             command.Add(option);
         own._model.AddTo(command);

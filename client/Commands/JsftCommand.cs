@@ -29,17 +29,17 @@ internal static class JsftCommand
         var recipe = new Option<string?>("--recipe")
         {
             Description =
-            $"A recipe whose stages are supervised; {DefaultRecipe}, the paper's batch and rate, if left out."
+            $"A recipe with only supervised stages. The default is {DefaultRecipe}, which has the paper's batch size and learning rate."
         };
         var judgeTemplate = new Option<string[]>("--judge-template")
         {
             Description =
-            "The judge template by name or .yaml file; several vote.",
+            "The name or .yaml file of a judge template; several vote.",
             AllowMultipleArgumentsPerToken = true
         };
         var epochs = Options.OptionalNumber<double>("--epochs",
             new SettingAttribute(
-            "Passes over the training pairs, in place of the recipe's steps; 1 where neither --recipe nor a setting says.")
+            "Passes over the training pairs, instead of the recipe's steps. The default is 1 unless --recipe or --set gives a length.")
             {
                 MoreThan = 0,
                 AtMost = Options.SettingOf<StageRecipe>(nameof(StageRecipe.Epochs)).AtMost
@@ -64,7 +64,7 @@ internal static class JsftCommand
             var (resolved, read) = RunRecipe.Load(path, parse.GetValue(model), parse.GetValue(data)!, parse.GetValue(judgeTemplate) ?? [],
                 given);
             if (resolved.Stages.FirstOrDefault(s => s.Spec.Data != StepData.Examples) is { } other)
-                throw new UserError($"{path}: stage '{other.Name}' is no supervised fine-tuning; run this recipe with: train --recipe "
+                throw new UserError($"{path}: stage '{other.Name}' is not supervised fine-tuning; run this recipe with: train --recipe "
                     + $"{path}");
             var isCounted = parse.GetValue(recipe) is not null
                 || given.Any(s => s.Split('=')[0].EndsWith(".steps", StringComparison.Ordinal));

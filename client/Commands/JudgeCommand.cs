@@ -12,13 +12,13 @@ internal static class JudgeCommand
 {
     public static Command Create()
     {
-        var prompt = new Option<string>("--prompt") { Description = "What the two responses answer.", Required = true };
+        var prompt = new Option<string>("--prompt") { Description = "The prompt that both responses answer.", Required = true };
         var a = new FreeText("--a") { Description = "The first response.", Required = true };
         var b = new FreeText("--b") { Description = "The second response.", Required = true };
         var judgeTemplate = new Option<string?>("--judge-template")
         {
             Description =
-            "The judge template by name or .yaml file; the run's own, or that of Table 14, if left out."
+            "The name or .yaml file of a judge template. The default is the run's own, or hh-helpful for a model folder."
         };
         var model = new ModelOptions();
         var command = new Command("judge", "Judge two responses to a prompt, in both orders.") { prompt, a, b, judgeTemplate };

@@ -11,8 +11,8 @@ namespace SelfJudge.Client.Commands;
 internal sealed class ModelOptions
 {
     public Option<string?> Model { get; } =
-        new("--model") { Description = "A run, or the folder of a model or an adapter; the newest completed run if left out." };
-    public Option<string?> Adapter { get; } = new("--adapter") { Description = "The folder of a PEFT adapter to put onto the model." };
+        new("--model") { Description = "A run, a model folder or an adapter folder. The default is the newest completed run." };
+    public Option<string?> Adapter { get; } = new("--adapter") { Description = "A PEFT adapter folder to load on top of the model." };
     public Option<string?> Template { get; } = CommonOptions.Template();
     public ClusterChoice Cluster { get; } = new();
     public DeviceOptions Device { get; } = new();
@@ -50,7 +50,7 @@ internal sealed class SamplingChoices
     private readonly Option<int?> _maxNewTokens =
         Options.OptionalNumber<int>("--max-new-tokens", Options.SettingOf<SamplingOptions>(nameof(SamplingOptions.MaxNewTokens)));
 
-    public Option<ulong> Seed { get; } = CommonOptions.Seed("Seed of all samples and brackets.");
+    public Option<ulong> Seed { get; } = CommonOptions.Seed("The seed of all samples and brackets.");
 
     public void AddTo(Command command)
     {
@@ -69,12 +69,13 @@ internal sealed class PriorChoices
 {
     private readonly Option<double?> _weight =
         Options.OptionalNumber<double>("--prior-weight", Options.SettingOf<MatchPrior>(nameof(MatchPrior.Weight)),
-        "In a match this times the difference of the two log-likelihoods is added to the judge's log-odds; 0: the judge decides alone.");
+        "The weight of the answers' log-likelihoods in a match, beside the judge's log-odds. With 0 the judge decides alone.");
     private readonly Option<string?> _of = Options.Choice("--prior-of",
-        "Whose likelihood: of the model that answers, or of the one that its run's last stage started from.", Options.NamesOf<PriorModel>(),
+        "Use the likelihood under the answering model, or under the model that its last stage started from.", Options.NamesOf<PriorModel>(),
             null);
     private readonly Option<string?> _per =
-        Options.Choice("--prior-per", "Its sum over tokens, or its mean.", Options.NamesOf<PriorUnit>(), null);
+        Options.Choice("--prior-per", "Use the log-likelihood of the whole answer, or its mean per "
+            + "token.", Options.NamesOf<PriorUnit>(), null);
 
     public void AddTo(Command command)
     {
@@ -92,7 +93,7 @@ internal sealed class PriorChoices
             Per = parse.GetValue(_per) is { } per ? Enum.Parse<PriorUnit>(per, ignoreCase: true) : model.Prior.Per,
         };
         return prior is { IsUsed: true, Of: PriorModel.Reference } && model.Reference.Count == 0
-            ? throw new UserError($"--prior-of reference: {model.Name} is no run, so that it is not known what it started from; name a run")
+            ? throw new UserError($"--prior-of reference: {model.Name} is not a run, so its reference model is unknown; name a run")
                 : prior;
     }
 }

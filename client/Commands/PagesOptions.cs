@@ -14,13 +14,13 @@ internal sealed class PagesOptions
     private readonly Option<bool> _keep = new("--keep") { Description = "Keep the pages up when the run has ended, until Ctrl-C." };
     private readonly Option<bool> _open = new("--open") { Description = "Open the pages in a browser." };
     private readonly Option<int> _port = Options.Number("--port",
-        new SettingAttribute("The port of the pages; if it is taken, the next free one.") { AtLeast = 0, AtMost = ushort.MaxValue },
+        new SettingAttribute("The port of the pages. If it is taken, the next free one is used.") { AtLeast = 0, AtMost = ushort.MaxValue },
         PagesServer.DefaultPort);
 
     public static Command Ui()
     {
         var own = new PagesOptions();
-        var folders = new Argument<string[]>("folders") { Description = "Runs, or folders of runs, besides those that you made." };
+        var folders = new Argument<string[]>("folders") { Description = "Further runs, or folders of runs, to show beside your own." };
         var command = new Command("ui", "Show runs in a browser.") { folders, own._open, own._port };
         command.SetAction(async (parse, cancellation) =>
         {

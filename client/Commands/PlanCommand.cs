@@ -22,13 +22,13 @@ internal static class PlanCommand
         var recipe = new Option<string>("--recipe")
         {
             Description =
-            "The recipe file, or the name of one that comes with the program (recipes list).",
+            "A recipe file, or a name from 'recipes list'.",
             Required = true
         };
         var model = new Option<string?>("--model")
         {
             Description =
-            "The Hugging Face folder of the model to start from; one with only a config.json has its figures computed."
+            "The Hugging Face folder of the starting model. With only a config.json, figures are computed but not measured."
         };
         var data = new Option<string?>("--data")
         {
@@ -36,13 +36,16 @@ internal static class PlanCommand
             "Preference data, a file or a folder, in place of the data that the recipe names."
         };
         var columns = CommonOptions.Columns();
-        var settings = new Option<string[]>("--set") { Description = "A key of the recipe and its value, as key=value." };
+        var settings = new Option<string[]>("--set")
+        {
+            Description = "Set a recipe key, as in stages.Self-Judge.steps=20. Name a stage by its name or its index."
+        };
         var device = new Option<string>("--device") { Description = "cpu, or cuda:N.", DefaultValueFactory = _ => "cpu" };
         var dtype = Options.Choice("--dtype", WeightDtypes.Meaning, Options.NamesOf<WeightDtype>(), "auto")!;
-        var memory = Options.Size("--memory", "The device's memory; on a CPU this machine's if left out.");
+        var memory = Options.Size("--memory", "The device's memory. On a CPU the default is this machine's.");
         var noDryRun = new Option<bool>("--no-dry-run") { Description = "Compute only; measure nothing." };
-        var json = new Option<bool>("--json") { Description = "One JSON object instead." };
-        var command = new Command("plan", "Say what a run will need: memory, batches, disk, time.") { recipe, model, data, columns,
+        var json = new Option<bool>("--json") { Description = "Print JSON instead." };
+        var command = new Command("plan", "Estimate a run's memory, batches, disk space and time.") { recipe, model, data, columns,
             settings, device, dtype, memory, noDryRun, json };
         command.SetAction(async (parse, cancellation) =>
         {

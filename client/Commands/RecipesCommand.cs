@@ -10,8 +10,11 @@ internal static class RecipesCommand
 {
     public static Command Create()
     {
-        var file = new Argument<string>("file") { Description = "The recipe file, or the name of one that comes with the program." };
-        var settings = new Option<string[]>("--set") { Description = "A key of the recipe and its value, as key=value." };
+        var file = new Argument<string>("file") { Description = "A recipe file, or a name from 'recipes list'." };
+        var settings = new Option<string[]>("--set")
+        {
+            Description = "Set a recipe key, as in stages.Self-Judge.steps=20. Name a stage by its name or its index."
+        };
         var validate = new Command("validate", "Check a recipe and print it with every key resolved.") { file, settings };
         validate.SetAction(parse =>
         {
@@ -25,17 +28,17 @@ internal static class RecipesCommand
         schema.SetAction(_ => Terminal.Data.WriteLine(RecipeSchema.Render()));
         var about = new Argument<string?>("key")
         {
-            Description = "A part of the keys to explain, such as learning_rate; all if left out.",
+            Description = "Explain only keys that contain this text, such as learning_rate.",
             Arity = ArgumentArity.ZeroOrOne
         };
         var explain = new Command("explain",
-            "Say what the keys of a recipe mean, which values they take, and the stages of which methods have them.") { about };
+            "Explain the keys of a recipe: their meaning, values and methods.") { about };
         explain.SetAction(parse =>
         {
             var part = parse.GetValue(about) ?? "";
             var keys = RecipeHelp.Find(part).ToList();
             if (keys.Count == 0)
-                throw new UserError($"no key of a recipe has '{part}' in it; without it 'recipes explain' names all");
+                throw new UserError($"no key of a recipe has '{part}' in it; 'recipes explain' without a key lists them all");
             foreach (var key in keys)
             {
                 var allowed = key.Allowed.Length == 0 ? "" : $": {key.Allowed}";
@@ -48,7 +51,7 @@ internal static class RecipesCommand
 
     private static Command List()
     {
-        var list = new Command("list", "List the recipes that come with the program.");
+        var list = new Command("list", "List the built-in recipes.");
         list.SetAction(_ =>
         {
             var width = ShippedRecipes.Names.Max(n => n.Length);
@@ -61,7 +64,7 @@ internal static class RecipesCommand
     private static Command Show()
     {
         var name = Name();
-        var show = new Command("show", "Print a recipe that comes with the program, with its comments.") { name };
+        var show = new Command("show", "Print a built-in recipe with its comments.") { name };
         show.SetAction(parse => Terminal.Data.Write(File.ReadAllText(ShippedRecipes.PathOf(parse.GetValue(name)!))));
         return show;
     }
@@ -69,8 +72,8 @@ internal static class RecipesCommand
     private static Command Copy()
     {
         var name = Name();
-        var output = new Option<string?>("--out") { Description = "The file to write; the recipe's name with .yaml, here, if left out." };
-        var copy = new Command("copy", "Copy a recipe that comes with the program, to be changed.") { name, output };
+        var output = new Option<string?>("--out") { Description = "The file to write. The default is NAME.yaml in the current folder." };
+        var copy = new Command("copy", "Copy a built-in recipe so that you can edit it.") { name, output };
         copy.SetAction(parse =>
         {
             var source = ShippedRecipes.PathOf(parse.GetValue(name)!);
@@ -84,5 +87,5 @@ internal static class RecipesCommand
     }
 
     private static Argument<string> Name() =>
-        new("name") { Description = "A recipe that comes with the program, such as smoke or paper/hh-jsft." };
+        new("name") { Description = "A built-in recipe, such as smoke or paper/hh-jsft." };
 }

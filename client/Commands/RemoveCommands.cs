@@ -6,15 +6,16 @@ namespace SelfJudge.Client.Commands;
 /// <summary><c>runs delete</c> and <c>runs prune</c>.</summary>
 internal static class RemoveCommands
 {
-    public static Command Delete() => Create("delete", "Delete runs with their models. Files that you put beside a run's own stay.", false);
+    public static Command Delete() => Create("delete", "Delete runs and their models. Files that you added to their folders stay.", false);
 
     public static Command Prune() =>
-        Create("prune", "Remove the checkpoints, samples and earlier models of finished runs; model, figures and report stay.", true);
+        Create("prune", "Remove the checkpoints, samples and earlier models of finished runs. The final model, figures and report stay.",
+            true);
 
     private static Command Create(string name, string description, bool keepsResult)
     {
-        var runs = new Argument<string[]>("runs") { Description = "Their folders, or ids under runs/.", Arity = ArgumentArity.OneOrMore };
-        var dryRun = new Option<bool>("--dry-run") { Description = "Only say how much of the disk it would free." };
+        var runs = new Argument<string[]>("runs") { Description = "Run folders, or ids under runs/.", Arity = ArgumentArity.OneOrMore };
+        var dryRun = new Option<bool>("--dry-run") { Description = "Only print how much disk space this would free." };
         var command = new Command(name, description) { runs, dryRun };
         command.SetAction(parse =>
         {

@@ -18,7 +18,7 @@ internal static class ReproduceCommand
         var known = PaperTables.All.Select(t => t.Id).ToList();
         var what = new Argument<string?>("what")
         {
-            Description = "all, where neither --table nor --figure is given.",
+            Description = "The word all, which is the default without --table and --figure.",
             Arity = ArgumentArity.ZeroOrOne
         };
         var table = new Option<string[]>(
@@ -37,22 +37,24 @@ internal static class ReproduceCommand
             "--settings")
         {
             Description =
-            $"No tables: the grid of settings on validation prompts, by which the recipes' were chosen; of all methods, or of "
-            + $"{string.Join(", ", SettingGrid.All.Select(g => g.Recipe).Distinct())}.",
+            $"Instead of tables, run the grid search that chose the recipes' settings, on validation prompts. Name none (for all) or some "
+            + $"of {string.Join(", ", SettingGrid.All.Select(g => g.Recipe).Distinct())}.",
             Arity = ArgumentArity.ZeroOrMore,
             AllowMultipleArgumentsPerToken = true
         };
-        var seeds = CommonOptions.Seeds("Seeds 1 to K; intervals are over seeds and prompts.", 3);
+        var seeds = CommonOptions.Seeds("The number of seeds, counted from 1.", 3);
         var quick = new Option<bool>("--quick")
         {
             Description =
-            "Everything with a fortieth of the steps, on few prompts: shows that it runs; its figures mean nothing."
+            "Run a fortieth of the steps on few prompts. The figures then mean nothing."
         };
-        var world = Options.Choice("--world", "The built-in world. Settings were chosen on meadow; harbour shows whether what was found "
-            + "there holds elsewhere.", Options.NamesOf<WorldName>(), $"{BuiltInWorld.Meadow}");
+        var world = Options.Choice("--world", "The built-in world. All settings were chosen on meadow; harbour tests whether findings hold "
+            + "elsewhere.", Options.NamesOf<WorldName>(), $"{BuiltInWorld.Meadow}");
         var settings = CommonOptions.Settings();
         var output = CommonOptions.Out();
-        var command = new Command("reproduce", "Run what the paper's tables compare, and show its figures beside ours.") { what, table,
+        output.Description = "The folder for runs and tables. The default is a fixed one under runs/.";
+        var command = new Command("reproduce", "Run the paper's comparisons on a built-in world, and show both sets of "
+            + "figures.") { what, table,
             figure, choose, seeds, quick, world, settings, output };
         command.SetAction((parse, cancellation) =>
         {

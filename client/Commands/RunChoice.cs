@@ -9,9 +9,9 @@ internal sealed class RunChoice
 {
     private readonly Argument<string> _run = new("run")
     {
-        Description = "A run's folder, or its id under runs/; with --cluster, its id there, or its name."
+        Description = "A run's folder, or its id under runs/. With --cluster, its id or name there."
     };
-    private readonly ClusterChoice _cluster = new("Left out, the run's folder says who executes it.");
+    private readonly ClusterChoice _cluster = new("By default the run's folder names it.");
 
     public void AddTo(Command command)
     {

@@ -17,7 +17,7 @@ internal static class RunsCommands
 
     private static Command List()
     {
-        var cluster = new ClusterChoice("Left out, the runs under runs/ are listed.");
+        var cluster = new ClusterChoice("Without it, the runs under runs/ are listed.");
         var json = new JsonOption();
         var command = new Command("runs", "List the runs under runs/, or those that a cluster knows.")
         {
@@ -36,7 +36,7 @@ internal static class RunsCommands
                 JsonOption.Print(rows);
             else if (table.Rows.Count == 0)
                 Console.WriteLine(called is null ? "no runs here: 'demo' or 'train' makes one"
-                    : $"no runs under way in the cluster at {called}, and none that ended not long ago");
+                    : $"no runs under way in the cluster at {called}, and none that ended recently");
             else
                 AnsiConsole.Write(table);
         });
@@ -76,7 +76,7 @@ internal static class RunsCommands
     {
         var run = new RunChoice();
         var json = new JsonOption();
-        var command = new Command("show", "Show what a run came to, or where it stands.") { json };
+        var command = new Command("show", "Show a run's result or progress.") { json };
         run.AddTo(command);
         command.SetAction(async (parse, _) =>
         {
@@ -140,7 +140,7 @@ internal static class RunsCommands
     private static Command Watch()
     {
         var run = new RunChoice();
-        var command = new Command("watch", "Watch a run that is going on; Ctrl-C ends the watching, not the run.");
+        var command = new Command("watch", "Follow a run live. Ctrl-C stops watching and leaves the run alone.");
         run.AddTo(command);
         command.SetAction(async (parse, cancellation) =>
         {
@@ -165,7 +165,7 @@ internal static class RunsCommands
     private static Command Cancel()
     {
         var run = new RunChoice();
-        var command = new Command("cancel", "Stop a run at its next step boundary; it keeps everything and can be resumed.");
+        var command = new Command("cancel", "Stop a run at the end of its step. You can resume it later.");
         run.AddTo(command);
         command.SetAction(async (parse, cancellation) =>
         {
@@ -197,7 +197,7 @@ internal static class RunsCommands
         var run = CommonOptions.Run();
         var cluster = new ClusterChoice();
         var device = new DeviceOptions();
-        var command = new Command("resume", "Go on with a run that was cancelled, failed or killed.") { run };
+        var command = new Command("resume", "Continue a run that was cancelled, failed or killed.") { run };
         cluster.AddTo(command);
         device.AddTo(command);
         command.SetAction(async (parse, cancellation) =>

@@ -17,25 +17,25 @@ internal static class SubmitCommand
         var prompts = new Argument<string>("prompts")
         {
             Description =
-            "JSON Lines, each with a \"prompt\": a string, or a list of {role, content}. An \"id\" is copied to its result."
+            "A JSON Lines file. Each row has a \"prompt\": a string, or a list of {role, content}. An \"id\" is copied to the result."
         };
         var samples = CommonOptions.Samples("Completions per prompt.", 16);
         var model = new Option<string?>("--model")
         {
             Description =
-            "A run, or the folder of a model or an adapter; the newest completed run if left out."
+            "A run, a model folder or an adapter folder. The default is the newest completed run."
         };
         var output = new Option<string>("--out")
         {
             Description =
-            "The file for the results, one JSON line per prompt. If it holds some already, the rest is done.",
+            "The results file, with one JSON line per prompt. An unfinished file is continued.",
             Required = true
         };
         var template = CommonOptions.Template();
         var judgeTemplate = new Option<string?>("--judge-template")
         {
             Description =
-            "The judge template by name or .yaml file; the run's own, or that of Table 14, if left out."
+            "The name or .yaml file of a judge template. The default is the run's own, or hh-helpful for a model folder."
         };
         var sampling = new SamplingChoices();
         var prior = new PriorChoices();
@@ -100,7 +100,7 @@ internal static class SubmitCommand
             }
             catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
             {
-                Console.WriteLine($"stopped: {done} of {count} results are in {file}; the same command goes on from there");
+                Console.WriteLine($"stopped: {done} of {count} results are in {file}; run the same command to continue");
                 return RunExecutor.Cancelled;
             }
             Console.WriteLine($"{count - before} prompts in {clock.Elapsed.TotalSeconds:0.0} s");

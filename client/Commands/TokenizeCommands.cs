@@ -21,11 +21,11 @@ internal static class TokenizeCommands
         var special = new Option<bool>("--special")
         {
             Description =
-            "Put the begin and end tokens around each text that the model's configuration asks for."
+            "Add the begin and end tokens that the model's configuration asks for."
         };
         var template = CommonOptions.Template();
-        var tokenize = Create("tokenize", "Text to token ids: of each line, a JSON string or the turns of a dialogue, [{\"role\", "
-            + "\"content\"}, …], a JSON array of ids. A dialogue that ends with a user's turn is the prompt for its answer.",
+        var tokenize = Create("tokenize", "Turn text into token ids. Each input line is a JSON string or a dialogue, [{\"role\", "
+            + "\"content\"}, …]. A dialogue that ends with a user's turn is encoded as a prompt.",
             (parse, folder, tokenizer) =>
             {
                 var isSpecial = parse.GetValue(special);
@@ -38,7 +38,7 @@ internal static class TokenizeCommands
         tokenize.Add(special);
         tokenize.Add(template);
         return [tokenize, Create("detokenize",
-            "Token ids to text: of each line, a JSON array of ids, a JSON string. Special tokens have no text.",
+            "Turn token ids into text. Each input line is a JSON array of ids. Special tokens produce no text.",
             (_, _, tokenizer) => line => Decode(tokenizer, line))];
     }
 
@@ -47,7 +47,7 @@ internal static class TokenizeCommands
         var model = new Option<string>("--model") { Description = "The model's folder, for its tokenizer.", Required = true };
         var input = new Option<string>("--in")
         {
-            Description = "The file to read; - or left out: standard input.",
+            Description = "The file to read, or - for standard input.",
             DefaultValueFactory = _ => "-"
         };
         var command = new Command(name, description) { model, input };

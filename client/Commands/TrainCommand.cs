@@ -9,11 +9,11 @@ internal static class TrainCommand
 {
     public static Command Create()
     {
-        var recipe = new OptionOrArgument("recipe", "The recipe file, or the name of one that comes with the program (recipes list).");
+        var recipe = new OptionOrArgument("recipe", "A recipe file, or a name from 'recipes list'.");
         var model = new Option<string?>("--model")
         {
             Description =
-            "The model to start from, a Hugging Face folder or a run; the recipe's model.path."
+            "The model to start from: a Hugging Face folder or a run. It replaces the recipe's model.path."
         };
         var data = new Option<string[]>("--data")
         {
@@ -27,7 +27,7 @@ internal static class TrainCommand
         var cluster = new ClusterChoice();
         var detach = new Option<bool>("--detach")
         {
-            Description = "Hand the run to the cluster, say how it is followed, and end."
+            Description = "Hand the run to the cluster, print how to follow it, and exit."
         };
         var device = new DeviceOptions();
         var command = new Command("train", "Run a recipe.") { recipe.Argument, recipe.Option, model, data, columns, settings, output,

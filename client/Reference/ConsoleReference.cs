@@ -5,21 +5,42 @@ using System.Text;
 
 namespace SelfJudge.Client.Reference;
 
-/// <summary>The page of docs on the console's commands, made of the commands themselves.</summary>
+/// <summary>The reference page of the console, generated from its commands.</summary>
 internal static class ConsoleReference
 {
+    private const string Header = "\n| | meaning | default |\n|---|---|---|\n";
+
     public static string Render(Command root)
     {
+        List<Command> commands = [.. Leaves(root)];
+        // An option can mean different things in different commands. Only its most frequent meaning is listed as common.
+        List<Row> common =
+        [
+            .. commands.SelectMany(OptionRows).GroupBy(row => row.Name)
+                .Select(rows => rows.CountBy(row => row).MaxBy(meaning => meaning.Value)).Where(meaning => meaning.Value > 1)
+                .Select(meaning => meaning.Key).OrderBy(row => row.Name, StringComparer.Ordinal),
+        ];
         var page = new StringBuilder();
-        page.Append("# Console reference\n\n")
-            .Append("<!-- Made by `selfjudge reference --out docs/reference`; a test fails where it is out of date. -->\n\n")
-            .Append("`dotnet run -c Release --project client -- COMMAND`, or the built program `selfjudge COMMAND`. Every command says "
-                + "the\n")
-            .Append("same with `--help`, and with `--verbose` it logs to the console and shows where in the program an error arose.\n\n")
-            .Append("Exit codes: 0 done; 1 an error, which is said on standard error; 3 stopped in order; 130 (Ctrl-C) or 143 (SIGTERM)\n")
-            .Append("ended at once.\n");
-        foreach (var command in Leaves(root))
-            Append(page, command);
+        page.Append("# Commands\n\n").Append(Markdown.Generated).Append("""
+            Run a command as `selfjudge COMMAND`, or from the sources as `dotnet run -c Release --project client -- COMMAND`. Every command
+            takes `--help`, and `--verbose` to print logs and stack traces. Errors go to standard error.
+
+            | exit code | meaning |
+            |---|---|
+            | 0 | The command finished. |
+            | 1 | It failed. |
+            | 3 | It stopped cleanly before it finished. |
+            | 130, 143 | A second Ctrl-C or SIGTERM ended it at once. |
+
+            ## Common options
+
+            Each command lists the ones that it takes. Sampling and prior options default to the settings of the model's run,
+            except that `evaluate ifeval` samples in its own way.
+
+            """);
+        page.Append(Header).AppendJoin("", common);
+        foreach (var command in commands)
+            Append(page, command, common);
         return page.ToString();
     }
 
@@ -27,27 +48,30 @@ internal static class ConsoleReference
         command.Subcommands.Where(c => !c.Hidden)
             .SelectMany(c => c.Subcommands.Count == 0 ? [c] : c.Action is null ? Leaves(c) : Leaves(c).Prepend(c));
 
-    private static void Append(StringBuilder page, Command command)
+    private static IEnumerable<Option> OptionsOf(Command command) => command.Options.Where(o => !o.Hidden && o is not HelpOption);
+
+    private static IEnumerable<Row> OptionRows(Command command) => OptionsOf(command).Select(o =>
+        new Row(o.Name, Value(o), o.Description, o.Required ? "required" : Default(o.HasDefaultValue, o.GetDefaultValue)));
+
+    private static void Append(StringBuilder page, Command command, List<Row> common)
     {
-        List<Option> options = [.. command.Options.Where(o => !o.Hidden && o is not HelpOption)];
         List<string> usage = [PathOf(command), .. command.Arguments.Select(Usage),
-            .. options.Where(o => o.Required).Select(o => $"{o.Name} {Value(o)}")];
-        if (options.Any(o => !o.Required))
+            .. OptionsOf(command).Where(o => o.Required).Select(o => $"{o.Name} {Value(o)}")];
+        if (OptionsOf(command).Any(o => !o.Required))
             usage.Add("[options]");
         page.Append(CultureInfo.InvariantCulture,
-            $"\n## {PathOf(command)}\n\n{Markdown.Text(command.Description ?? "")}\n\n```\nselfjudge {string.Join(' ', usage)}\n```\n");
-        if (command.Arguments.Count + options.Count == 0)
-            return;
-        page.Append("\n| | meaning | default |\n|---|---|---|\n");
-        foreach (var argument in command.Arguments)
-            Row(page, argument.Name.ToUpperInvariant(), argument.Description, Default(argument.HasDefaultValue, argument.GetDefaultValue));
-        foreach (var option in options)
-            Row(page, $"{option.Name} {Value(option)}".TrimEnd(), option.Description,
-                option.Required ? "required" : Default(option.HasDefaultValue, option.GetDefaultValue));
+            $"\n## {PathOf(command)}\n\n`selfjudge {string.Join(' ', usage)}`\n\n{Markdown.Text(command.Description ?? "")}\n");
+        List<Row> own =
+        [
+            .. command.Arguments.Select(a =>
+                new Row(a.Name.ToUpperInvariant(), "", a.Description, Default(a.HasDefaultValue, a.GetDefaultValue))),
+            .. OptionRows(command).Except(common),
+        ];
+        if (own.Count > 0)
+            page.Append(Header).AppendJoin("", own);
+        if (OptionRows(command).Intersect(common).Select(row => $"`{row.Name}`").ToList() is { Count: > 0 } shared)
+            page.Append(CultureInfo.InvariantCulture, $"\n[Common options](#common-options): {string.Join(", ", shared)}.\n");
     }
-
-    private static void Row(StringBuilder page, string name, string? meaning, string byDefault) =>
-        page.Append(CultureInfo.InvariantCulture, $"| `{name}` | {Markdown.Cell(meaning ?? "")} | {byDefault} |\n");
 
     private static string PathOf(Command command) =>
         command.Parents.OfType<Command>().FirstOrDefault() is { } parent and not RootCommand ? $"{PathOf(parent)} {command.Name}"
@@ -64,7 +88,7 @@ internal static class ConsoleReference
 
     private static string ValueName(Option option) => option.Name.TrimStart('-').ToUpperInvariant();
 
-    // Of a list that is empty there is nothing to say, nor of a switch that is off.
+    // An empty list and a switch that is off have no default worth showing.
     private static string Default(bool has, Func<object?> value) => (has ? value() : null) switch
     {
         null or false => "",
@@ -72,4 +96,9 @@ internal static class ConsoleReference
         System.Collections.IEnumerable => "",
         var known => $"`{Convert.ToString(known, CultureInfo.InvariantCulture)}`",
     };
+
+    private sealed record Row(string Name, string Placeholder, string? Meaning, string ByDefault)
+    {
+        public override string ToString() => $"| `{$"{Name} {Placeholder}".TrimEnd()}` | {Markdown.Cell(Meaning ?? "")} | {ByDefault} |\n";
+    }
 }

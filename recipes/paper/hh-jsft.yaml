@@ -1,6 +1,6 @@
 # Judge-augmented supervised fine-tuning on HH-Helpful, the judge model JM of Table 1 and 2 (sections 3.1 and 4,
-# appendix A). Llama-2-7B, in the paper on up to 8 A100 of 80 GB; what it takes: plan --recipe FILE --model DIR --device cuda:0.
-#   selfjudge train --recipe recipes/paper/hh-jsft.yaml --model Llama-2-7b-hf --data hh-rlhf/helpful-base/train.jsonl.gz --out jm
+# appendix A). Llama-2-7B, in the paper on up to 8 A100 of 80 GB; to see what it needs, run plan --recipe FILE --model DIR --device cuda:0.
+#   selfjudge train --recipe paper/hh-jsft --model Llama-2-7b-hf --data hh-rlhf/helpful-base/train.jsonl.gz --out jm
 # and for self-training from it:  selfjudge convert --model jm --merge --out jm-merged
 name: hh-jsft
 seed: 1
@@ -32,12 +32,12 @@ stages:
     warmup: 0.03
     loss_weights: {per_token: true}   # cross-entropy over the union: every answer and judge token weighs the same
     # The paper trains all weights (A.3), the authors' scripts an adapter, with a dropout of 0.1 on its input, which is not
-    # made here. All weights need several GPUs, or --set stages.JSFT.adapter=null on a larger one.
+    # implemented here. All weights need several GPUs, or --set stages.JSFT.adapter=null on a larger one.
     adapter: {r: 8, alpha: 16, targets: [q_proj, v_proj]}
-    # Memory, not method: a step of 128 sequences is added up from packed batches of so many tokens.
+    # This only saves memory: a step of 128 sequences accumulates gradients over batches of this many tokens.
     optimizer: {beta1: 0.9, beta2: 0.999, weight_decay: 0, clip_norm: 1.0, max_tokens_per_batch: 4096, gradient_checkpointing: true}
     checkpoint_every: 50
 
-evaluation:                    # not the paper's, which asks GPT-4 (AlpacaEval, Vicuna): the model before and after, judged by itself,
-  baseline: start              # on prompts of the data that are held out; an independent judge is named by evaluation.judge
+evaluation:                    # the paper asks GPT-4 (AlpacaEval, Vicuna); here the model itself compares before and after
+  baseline: start              # on held-out prompts; name an independent judge with evaluation.judge
   prompts: 100

@@ -1,23 +1,23 @@
 # Self-training by on-policy judgment on HH-Helpful: Self-Judge of Table 1 (sections 3.2 and 4, appendix A).
 # It starts from the judge model of hh-jsft.yaml, its adapter merged:
-#   selfjudge train --recipe recipes/paper/hh-self-judge.yaml --model jm-merged --data hh-rlhf/helpful-base/train.jsonl.gz --out self-judge
+#   selfjudge train --recipe paper/hh-self-judge --model jm-merged --data hh-rlhf/helpful-base/train.jsonl.gz --out self-judge
 # Table 4's comparison: --set stages.Self-Judge.method=off-policy, or dpo, on the same data.
 name: hh-self-judge
 seed: 1
 
 data:
-  pairs: hh-rlhf/helpful-base  # its prompts are sampled, the same as the judge learned from (A.3); --data names it
+  pairs: hh-rlhf/helpful-base  # the policy answers the prompts that the judge learned from (A.3); --data names it
 
 model:
   path: jm-merged              # policy, reference and judge at once; --model names it
   dialogue_template: paper     # Table 12, with the system message of HH-Helpful (Table 13)
   max_length: 2048             # Table 11; a prompt keeps its last 2048 − 768 tokens
-  max_active_sequences: 16     # memory, not method: of the 128 answers of a step so many are written at once; each may take 2 GB of keys and values
+  max_active_sequences: 16     # saves memory: generates this many of a step's 128 answers at once, at up to 2 GB of cache each
 
 judge:
   templates: [hh-helpful]      # Table 14, in both orders
   gate_swap_consistency: 0.6   # measured on 200 held-out pairs before the first step; below it, or at chance, a warning (gate: true stops)
-  require_agreement: false     # section 3.1: the mean over both orders decides also where they disagree
+  require_agreement: false     # section 3.1: the mean over both orders decides, even when they disagree
 
 sampling: {temperature: 1.0, top_p: 0.9, max_new_tokens: 768}   # Table 11
 
@@ -37,6 +37,6 @@ stages:
     optimizer: {beta1: 0.9, beta2: 0.999, weight_decay: 0, clip_norm: 1.0, max_tokens_per_batch: 4096, gradient_checkpointing: true}
     checkpoint_every: 20
 
-evaluation:                    # not the paper's, which asks GPT-4 (AlpacaEval, Vicuna): the model before and after, judged by the judge model,
-  baseline: start              # on prompts of the data that are held out; an independent judge is named by evaluation.judge
+evaluation:                    # the paper asks GPT-4 (AlpacaEval, Vicuna); here the judge model compares before and after
+  baseline: start              # on held-out prompts; name an independent judge with evaluation.judge
   prompts: 100

@@ -1,5 +1,6 @@
 # JM of Table 5: judge-augmented supervised fine-tuning on UltraFeedback, judged overall (sections 3.1 and 5.3, appendix A).
-#   selfjudge train --recipe recipes/paper/ultrafeedback-jsft.yaml --model Llama-2-7b-hf --data UltraFeedback --out jm
+# To run it:
+#   selfjudge train --recipe paper/ultrafeedback-jsft --model Llama-2-7b-hf --data UltraFeedback --out jm
 # and for self-training from it:  selfjudge convert --model jm --merge --out jm-merged
 name: ultrafeedback-jsft
 seed: 1
@@ -28,12 +29,12 @@ stages:
     warmup: 0.03
     loss_weights: {per_token: true}   # cross-entropy over the union: every answer and judge token weighs the same
     # The paper trains all weights (A.3), the authors' scripts an adapter, with a dropout of 0.1 on its input, which is not
-    # made here. All weights need several GPUs, or --set stages.JSFT.adapter=null on a larger one.
+    # implemented here. All weights need several GPUs, or --set stages.JSFT.adapter=null on a larger one.
     adapter: {r: 8, alpha: 16, targets: [q_proj, v_proj]}
-    # Memory, not method: a step of 128 sequences is added up from packed batches of so many tokens.
+    # This only saves memory: a step of 128 sequences accumulates gradients over batches of this many tokens.
     optimizer: {beta1: 0.9, beta2: 0.999, weight_decay: 0, clip_norm: 1.0, max_tokens_per_batch: 4096, gradient_checkpointing: true}
     checkpoint_every: 50
 
-evaluation:                    # not the paper's, which asks GPT-4 (AlpacaEval, Vicuna): the model before and after, judged by itself,
-  baseline: start              # on prompts of the data that are held out; an independent judge is named by evaluation.judge
+evaluation:                    # the paper asks GPT-4 (AlpacaEval, Vicuna); here the model itself compares before and after
+  baseline: start              # on held-out prompts; name an independent judge with evaluation.judge
   prompts: 100

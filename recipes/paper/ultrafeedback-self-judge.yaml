@@ -1,24 +1,24 @@
 # Self-training by on-policy judgment on UltraFeedback: Self-Judge (JM) of Table 6 (sections 3.2 and 5.3, appendix A).
 # It starts from the judge model of ultrafeedback-jsft.yaml, its adapter merged:
-#   selfjudge train --recipe recipes/paper/ultrafeedback-self-judge.yaml --model jm-merged --data UltraFeedback --out self-judge
+#   selfjudge train --recipe paper/ultrafeedback-self-judge --model jm-merged --data UltraFeedback --out self-judge
 # Self-Judge (JM-PR) starts from ultrafeedback-jsft-pr.yaml's, and judges by its templates:
 #   --set "judge.templates=[ultrafeedback-helpfulness-rationale, ultrafeedback-honesty-rationale, ultrafeedback-instruction-following-rationale, ultrafeedback-truthfulness-rationale]"
 name: ultrafeedback-self-judge
 seed: 1
 
 data:
-  pairs: UltraFeedback         # its prompts are sampled, the same as the judge learned from (A.3); --data names it
+  pairs: UltraFeedback         # the policy answers the prompts that the judge learned from (A.3); --data names it
 
 model:
   path: jm-merged              # policy, reference and judge at once; --model names it
   dialogue_template: paper-ultrafeedback   # Table 12, with the system message of UltraFeedback (Table 13)
   max_length: 2048             # Table 11; a prompt keeps its last 2048 − 768 tokens
-  max_active_sequences: 16     # memory, not method: of the 128 answers of a step so many are written at once; each may take 2 GB of keys and values
+  max_active_sequences: 16     # saves memory: generates this many of a step's 128 answers at once, at up to 2 GB of cache each
 
 judge:
   templates: [ultrafeedback]   # Table 15, in both orders
   gate_swap_consistency: 0.6   # measured on 200 held-out pairs before the first step; below it, or at chance, a warning (gate: true stops)
-  require_agreement: false     # section 3.1: the mean over both orders decides also where they disagree
+  require_agreement: false     # section 3.1: the mean over both orders decides, even when they disagree
 
 sampling: {temperature: 1.0, top_p: 0.9, max_new_tokens: 768}   # Table 11
 
@@ -38,6 +38,6 @@ stages:
     optimizer: {beta1: 0.9, beta2: 0.999, weight_decay: 0, clip_norm: 1.0, max_tokens_per_batch: 4096, gradient_checkpointing: true}
     checkpoint_every: 20
 
-evaluation:                    # not the paper's, which asks GPT-4 (AlpacaEval, Vicuna): the model before and after, judged by the judge model,
-  baseline: start              # on prompts of the data that are held out; an independent judge is named by evaluation.judge
+evaluation:                    # the paper asks GPT-4 (AlpacaEval, Vicuna); here the judge model compares before and after
+  baseline: start              # on held-out prompts; name an independent judge with evaluation.judge
   prompts: 100

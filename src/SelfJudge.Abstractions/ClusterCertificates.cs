@@ -113,7 +113,8 @@ public sealed class ClusterCertificates : Credentials
         }
         catch (Exception e) when (e is IOException or AuthenticationException)
         {
-            throw new AuthenticationException($"whoever listens at {silo} is no silo of the cluster that {_file} is for: {e.Message}", e);
+            throw new AuthenticationException($"whoever listens at {silo} is not a silo of the cluster that {_file} is for: "
+                + $"{e.Message}", e);
         }
         await HearWelcome(tls, silo, cancellation);
         await talk(tls);
@@ -127,7 +128,7 @@ public sealed class ClusterCertificates : Credentials
         }
         catch (IOException e)
         {
-            throw new AuthenticationException($"the silo at {silo} does not let in who has {_file}", e);
+            throw new AuthenticationException($"the silo at {silo} does not accept the certificate {_file}", e);
         }
     }
 

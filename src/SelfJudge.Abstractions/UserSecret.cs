@@ -45,7 +45,7 @@ public sealed class UserSecret : Credentials
         if (!File.Exists(file) && Make(file) is { } problem)
             throw new IOException($"the secret of your silos cannot be kept in {file}: {problem}; name a folder of yours by XDG_DATA_HOME");
         if (!OperatingSystem.IsWindows() && (File.GetUnixFileMode(file) & ~Owners) != 0)
-            throw new IOException($"{file} is the secret of your silos, and others can use it too: delete it, and a new one is made");
+            throw new IOException($"{file} is the secret of your silos, but other users can access it: delete it, and a new one is made");
         byte[] secret;
         try
         {
@@ -99,8 +99,8 @@ public sealed class UserSecret : Credentials
         }
         catch (IOException e)
         {
-            throw new AuthenticationException($"whoever listens at {silo} is no silo that asks for a user's secret; one that other "
-                + $"machines reach asks for a certificate (--tls-cert), and the first release of 0.1.0 does not understand this version, "
+            throw new AuthenticationException($"whoever listens at {silo} does not accept a user's secret; a silo that other machines can "
+                + $"reach needs a certificate (--tls-cert), and the first release of 0.1.0 does not understand this version, "
                 + $"{SelfJudgeCluster.Version}: {e.Message}", e);
         }
         throw new AuthenticationException(

@@ -13,7 +13,7 @@ internal sealed class WorkLimit(long template, long dialogue)
     public void Spend(long work)
     {
         if ((_left -= work) < 0)
-            throw new OperationException("the template does more than a dialogue of this length can need");
+            throw new OperationException("the template exceeds the work limit for a dialogue of this length");
     }
 
     /// <summary>Pays for going through text without making any.</summary>

@@ -14,7 +14,7 @@ public static class CommandLineProgram
 
     /// <summary>An option of every command.</summary>
     public static Option<bool> Verbose { get; } =
-        new("--verbose") { Description = "Log to the console, and show where in the program an error arose.", Recursive = true };
+        new("--verbose") { Description = "Log to the console, and show the stack trace of an error.", Recursive = true };
 
     /// <summary>Parses, and carries out what is asked for. Returns the exit code.</summary>
     /// <param name="explain">What to tell the user of an exception that is no error of the program; null for one that is.</param>
@@ -72,11 +72,11 @@ public static class CommandLineProgram
             .FirstOrDefault())
             path = $"{parent.Name} {path}";
         return word.StartsWith('-')
-            ? $"{word} is no option of '{path}': known are "
-            + $"{string.Join(", ", command.Options.Where(o => !o.Hidden).Select(o => o.Name).Append(Verbose.Name).Distinct())}"
+            ? $"{word} is not an option of '{path}': known are "
+                + $"{string.Join(", ", command.Options.Where(o => !o.Hidden).Select(o => o.Name).Append(Verbose.Name).Distinct())}"
             : command.Subcommands.Count > 0
-                ? $"{word} is no command of '{path}': known are "
-                + $"{string.Join(", ", command.Subcommands.Where(c => !c.Hidden).Select(c => c.Name))}"
+                ? $"{word} is not a command of '{path}': known are "
+                    + $"{string.Join(", ", command.Subcommands.Where(c => !c.Hidden).Select(c => c.Name))}"
             : missing is not null && command.Arguments.Count == 0
                 ? $"'{path}' needs {missing.Name}: if {word} is meant for it, write {missing.Name} {word}"
             : $"{word} is more than '{path}' takes: put a text with spaces between quotes, or see '{path} --help'";

@@ -10,7 +10,7 @@ public static class ConfigurationFile
     /// <summary>The option that names the file.</summary>
     public static Option<string?> Option { get; } = new("--config")
     {
-        Description = "A YAML file that gives options, such as 'silo-port: 11111'. Command line and environment count before it."
+        Description = "A YAML file of options, such as 'silo-port: 11111'. The command line and the environment override it."
     };
 
     /// <summary>A program's arguments, and behind them the options of the file that they name, but for those that they give

@@ -10,9 +10,9 @@ public sealed class TlsOptions
 {
     private readonly Option<string?>[] _files =
     [
-        File("--tls-cert", "This process's certificate, a PEM file, for a cluster over machines; 'selfjudge certificates' makes such."),
+        File("--tls-cert", "This process's PEM certificate, for a cluster that spans machines. 'selfjudge certificates' makes one."),
         File("--tls-key", "The key of --tls-cert."),
-        File("--tls-ca", "The certificate of the authority that has signed those of the cluster."),
+        File("--tls-ca", "The certificate of the cluster's authority."),
     ];
 
     public void AddTo(Command command)

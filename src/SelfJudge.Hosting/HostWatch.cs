@@ -66,10 +66,10 @@ internal sealed partial class HostWatch(IModelHost host, IGrainFactory grains, I
         }
     }
 
-    [LoggerMessage(Level = LogLevel.Error, Message = "the device of model host {Host} hangs: it has work, and has not got on with it for "
+    [LoggerMessage(Level = LogLevel.Error, Message = "the device of model host {Host} hangs: it has work but has made no progress for "
         + "{Seconds} s")]
     private partial void LogHung(string host, int seconds);
 
-    [LoggerMessage(Level = LogLevel.Debug, Message = "the cluster did not hear how model host {Host} is")]
+    [LoggerMessage(Level = LogLevel.Debug, Message = "the state of model host {Host} could not be reported to the cluster")]
     private partial void LogUnheard(Exception e, string host);
 }

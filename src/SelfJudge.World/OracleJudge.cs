@@ -15,7 +15,7 @@ public sealed class OracleJudge : IPairJudge
     {
         var asked = Find(prompt)
             ?? throw new ArgumentException(
-            $"the oracle knows the built-in world's prompts only, and '{prompt[^1].Content}' is none of them");
+            $"the oracle knows only the built-in world's prompts, and '{prompt[^1].Content}' is none of them");
         double a = asked.Score(first).Mean, b = asked.Score(second).Mean;
         var winner = WinRate.Compare(a, b) switch { > 0.5 => 1, < 0.5 => 2, _ => 0 };
         return Task.FromResult(new PairJudgment(new Verdict(winner, winner == 1 ? 1 : 0, winner == 2 ? 1 : 0, a, b, [])));

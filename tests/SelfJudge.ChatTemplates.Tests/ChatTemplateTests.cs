@@ -23,12 +23,13 @@ public sealed class ChatTemplateTests
     }
 
     [Theory]
-    [InlineData("{% for i in range(99999) %}{% for j in range(99999) %}{% endfor %}{% endfor %}", "does more than")]
-    [InlineData("{{ 'a' * 10 ** 12 }}", "does more than")]
-    [InlineData("{{ [1, 2] * 10 ** 12 }}", "does more than")]
-    [InlineData("{% set ns = namespace(t='aa') %}{% for i in range(99) %}{% set ns.t = ns.t ~ ns.t %}{% endfor %}", "does more than")]
+    [InlineData("{% for i in range(99999) %}{% for j in range(99999) %}{% endfor %}{% endfor %}", "exceeds the work limit")]
+    [InlineData("{{ 'a' * 10 ** 12 }}", "exceeds the work limit")]
+    [InlineData("{{ [1, 2] * 10 ** 12 }}", "exceeds the work limit")]
+    [InlineData("{% set ns = namespace(t='aa') %}{% for i in range(99) %}{% set ns.t = ns.t ~ ns.t %}{% endfor %}",
+        "exceeds the work limit")]
     [InlineData("{% set ns = namespace(t=[]) %}{% for i in range(99) %}{% set ns.t = [ns.t, ns.t] %}{% endfor %}{{ ns.t }}",
-        "does more than")]
+        "exceeds the work limit")]
     [InlineData("{% macro m() %}{{ m() }}{% endmacro %}{{ m() }}", "nests too deeply")]
     [InlineData("{{ 0 ** -1 }}", "0.0 ** -1.0 is no number")]
     [InlineData("{{ range(100001) }}", "a range has at most 100,000 numbers")]

@@ -12,7 +12,7 @@ public sealed class ComparedPolicyTests
     public void Doubled_prompts_and_those_of_one_side_alone_are_named()
     {
         static GivenAnswer Row(string prompt) => new([new Turn(Role.User, prompt)], "x", null);
-        Assert.Equal(["f: prompts that stand more than once (1): 'a'", "f: prompts that the other side lacks, left out (1): 'b'"],
+        Assert.Equal(["f: prompts that occur more than once (1): 'a'", "f: prompts that the other side lacks, left out (1): 'b'"],
             new ComparedPolicy("f", null, [Row("a"), Row("a"), Row("b")]).Warnings([Row("a").Prompt], isSelection: false));
     }
 

@@ -89,7 +89,7 @@ public sealed class ComparisonTests : IDisposable
     public async Task A_file_of_another_comparison_is_not_gone_on_with()
     {
         await Judge(Of());
-        Assert.StartsWith($"{File}:1: made of other models or answers", Refusal(Of(job: "another")));
+        Assert.StartsWith($"{File}:1: made with other models or answers", Refusal(Of(job: "another")));
         Assert.Equal($"{File}:2: belongs to other prompts than those compared; name another file with --out",
             Refusal(Of([Prompts[0], Prompts[2], Prompts[2]])));
         Assert.Equal($"{File}:3: belongs to other prompts than those compared; name another file with --out",
@@ -104,7 +104,7 @@ public sealed class ComparisonTests : IDisposable
     public async Task A_judge_that_fails_is_said_with_what_is_done_before_it()
     {
         var error = await Assert.ThrowsAsync<UserError>(() => Of().Judge(new Failing(1), A, B, 0, _ => { }, CancellationToken.None));
-        Assert.Equal($"prompt 1 was not judged: the endpoint is down\nthe 1 before it are in {File}; the same command goes on from there",
+        Assert.Equal($"prompt 1 was not judged: the endpoint is down\nthe 1 before it are in {File}; run the same command to continue",
             error.Message);
         Assert.Single(Of().ReadDone());
     }

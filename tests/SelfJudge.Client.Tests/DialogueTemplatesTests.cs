@@ -25,8 +25,8 @@ public sealed class DialogueTemplatesTests : IDisposable
         File.WriteAllText(Path.Combine(model, "tokenizer_config.json"), """{"chat_template": "old"}""");
         var config = Path.Combine(adapter, "tokenizer_config.json");
         File.WriteAllText(config, """{"chat_template": "new"}""");
-        Assert.Equal($"{config}: the adapter's chat_template is another than that of {model}, on which it stands: write it to a file whose "
-            + "name ends with .jinja, and name that by --template",
+        Assert.Equal($"{config}: the adapter's chat_template differs from that of its base model {model}: save it as a .jinja file, and "
+            + $"name that file with --template",
             Assert.Throws<UserError>(() => DialogueTemplates.Of(adapter, "--template", model)).Message);
 
         var own = Path.Combine(adapter, "chat_template.jinja");

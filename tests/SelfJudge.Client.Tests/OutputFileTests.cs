@@ -26,7 +26,7 @@ public sealed class OutputFileTests : IDisposable
         var missing = _folder.In("none/out.jsonl");
         Assert.Equal($"--out {missing} cannot be written: there is no folder {_folder.In("none")}",
             Refusal(() => OutputFile.Check(missing)));
-        Assert.Equal("--out /dev/null is a device, a pipe or the system's own: name a file elsewhere",
+        Assert.Equal("--out /dev/null is a device, a pipe or a system file: name a file elsewhere",
             Refusal(() => OutputFile.Check("/dev/null")));
         Assert.Contains("its name has 256 bytes, and a file system takes 255",
             Refusal(() => OutputFile.Check(_folder.In(new string('a', 256)))));

@@ -21,9 +21,9 @@ public sealed class RecipesTests : IDisposable
         Assert.Equal(own, ShippedRecipes.Named(own));
         Assert.Equal("not-there.yaml", ShippedRecipes.Named("not-there.yaml"));
         Assert.Equal(
-            "nothing: no such recipe file, and none of that name comes with the program; 'recipes list' shows those that do",
+            "nothing: no such recipe file or built-in recipe; 'recipes list' shows the built-in ones",
             Assert.Throws<UserError>(() => ShippedRecipes.Named("nothing")).Message);
-        Assert.StartsWith("there is no recipe 'nothing'; those that come with the program are ",
+        Assert.StartsWith("there is no recipe 'nothing'; the built-in recipes are ",
             Assert.Throws<UserError>(() => ShippedRecipes.PathOf("nothing")).Message);
     }
 

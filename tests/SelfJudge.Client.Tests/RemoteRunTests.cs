@@ -43,11 +43,11 @@ public sealed class RemoteRunTests : IDisposable
     {
         new RunAddress("r", 4_194_305, Somewhere, "").Write(_run); // no process has this number
         Assert.Equal(
-            $"the process that executed run {_run.Name} is gone; 'resume {_run.Path}' goes on with it",
+            $"the process that executed run {_run.Name} is gone; 'resume {_run.Path}' continues it",
             (await Assert.ThrowsAsync<UserError>(() => RemoteRun.ReadEnd(_run, new TimeoutException()))).Message);
         new RunAddress("r", RunAddress.Elsewhere, Somewhere, "").Write(_run);
         Assert.Equal(
-            $"the silo at 127.0.0.1:30000, which executes run {_run.Name}, answers no more: nothing in 30 s",
+            $"the silo at 127.0.0.1:30000, which executes run {_run.Name}, no longer answers: nothing in 30 s",
             (await Assert.ThrowsAsync<UserError>(() => RemoteRun.ReadEnd(_run, new TimeoutException("nothing in 30 s")))).Message);
     }
 

@@ -42,7 +42,7 @@ public sealed class RunNamesTests : IDisposable
             Assert.Throws<UserError>(() => RunNames.CheckNew(_folder.Path)).Message);
         File.WriteAllText(_folder.In("recipe.yaml"), "");
         Assert.Equal(
-            $"{_folder.Path} holds a run already: go on with it by 'resume {_folder.Path}', or name another folder with --out",
+            $"{_folder.Path} holds a run already: continue it with 'resume {_folder.Path}', or name another folder with --out",
             Assert.Throws<UserError>(() => RunNames.New(_folder.Path, "any")).Message);
     }
 

@@ -25,8 +25,8 @@ public sealed class WorldModelTests : IDisposable
             await host.SaveAsync("m", model, "");
         }
         Assert.Same(BuiltInWorld.Harbour, NamedModel.Resolve(model, null, null).FindWorld());
-        Assert.Equal($"{model} knows the words of the built-in world harbour alone, and the recipe's is meadow: name the world with "
-            + "--set data.world=harbour, or another model",
+        Assert.Equal($"{model} knows only the words of the built-in world harbour, but the recipe uses meadow: name the world with --set "
+            + $"data.world=harbour, or another model",
             Assert.Throws<UserError>(() => RunRecipe.Load("smoke", model, [], [], [])).Message);
         Assert.Equal(WorldName.Harbour, RunRecipe.Load("smoke", model, [], [], ["data.world=harbour"]).Recipe.Data.World);
     }

@@ -25,9 +25,9 @@ public sealed class AccessTokensTests : IDisposable
 
     [Theory]
     [InlineData("", " holds no token: write a line NAME ROLE TOKEN")]
-    [InlineData($"ann {Token}", ":1: write NAME ROLE TOKEN, and behind it, if you like, how many runs at once, and how many prompts")]
-    [InlineData($"ann submit {Token} 0", ":1: behind the token stands how many runs at once, and then how many prompts: 1 or more")]
-    [InlineData($"ann submit {Token} 2 all", ":1: behind the token stands how many runs at once, and then how many prompts: 1 or more")]
+    [InlineData($"ann {Token}", ":1: write NAME ROLE TOKEN, optionally followed by a limit of concurrent runs and a limit of prompts")]
+    [InlineData($"ann submit {Token} 0", ":1: the limits of runs and prompts after the token must be 1 or more")]
+    [InlineData($"ann submit {Token} 2 all", ":1: the limits of runs and prompts after the token must be 1 or more")]
     [InlineData($"\nann god {Token}", ":2: roles are metrics, look, submit, administer")]
     [InlineData($"ann 1 {Token}", ":1: roles are metrics, look, submit, administer")]
     [InlineData("ann look secret", ":1: a token has 32 characters or more: 'openssl rand -hex 32' makes one")]

@@ -71,7 +71,7 @@ public sealed class AccessTests : IDisposable
         Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(file));
         File.SetUnixFileMode(file, File.GetUnixFileMode(file) | UnixFileMode.GroupRead);
         var ended = await Ours();
-        Assert.Equal((1, $"{file} is the secret of your silos, and others can use it too: delete it, and a new one is made\n"),
+        Assert.Equal((1, $"{file} is the secret of your silos, but other users can access it: delete it, and a new one is made\n"),
             (ended.ExitCode, ended.Errors));
 
         Task<Ended> Ours(params string[] arguments) => ConsoleProcess.Run("env", _folder.Path,

@@ -32,9 +32,9 @@ public sealed class CertificatesTests : IDisposable
         Assert.Single(File.ReadLines(_folder["answers.jsonl"]));
 
         File.Delete(_folder["answers.jsonl"]);
-        AssertRefused(await Submit(first.Gateway), $"whoever listens at {first.Gateway} is no silo that asks for a user's secret; ");
+        AssertRefused(await Submit(first.Gateway), $"whoever listens at {first.Gateway} does not accept a user's secret; ");
         AssertRefused(await Submit(first.Gateway, Tls("theirs", "ann")),
-            $"whoever listens at {first.Gateway} is no silo of the cluster that {_folder["theirs/ann.pem"]} is for: ");
+            $"whoever listens at {first.Gateway} is not a silo of the cluster that {_folder["theirs/ann.pem"]} is for: ");
 
         // What no console of ours tries: the silo itself refuses.
         Assert.True(await IsWelcome(first.Gateway, "ours", "ann"));
@@ -56,7 +56,8 @@ public sealed class CertificatesTests : IDisposable
         var answered = await Submit($"redis://{redis.Address}/ours", Tls("ours", "ann"));
         Assert.True(answered.ExitCode == 0, answered.ToString());
         File.Delete(_folder["answers.jsonl"]);
-        AssertRefused(await Submit($"redis://{redis.Address}/ours"), $"what listens at {redis.Address} is no Redis that lets us in: ");
+        AssertRefused(await Submit($"redis://{redis.Address}/ours"), $"what listens at {redis.Address} is not a Redis server, or refused "
+            + $"the connection: ");
     }
 
     [Fact]

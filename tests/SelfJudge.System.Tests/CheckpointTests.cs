@@ -24,13 +24,13 @@ public sealed class CheckpointTests : IDisposable
         var submitted = await _folder.Client("submit", prompts, "--model", model, "--samples", "4", "--max-new-tokens", "16", "--out",
             _folder["answers.jsonl"]);
         Assert.True(submitted.ExitCode == 0, submitted.ToString());
-        Assert.Contains($"{model} has no chat_template, so its prompts are put by the dialogue template 'paper'", submitted.ToString());
+        Assert.Contains($"{model} has no chat_template, so its prompts use the dialogue template 'paper'", submitted.ToString());
         var lines = File.ReadLines(_folder["answers.jsonl"]).Select(l => JsonNode.Parse(l)!).ToList();
         Assert.Equal(Prompts, lines.Select(l => (string)l["prompt"]![0]!["content"]!));
         Assert.All(lines, l => Assert.Equal((4, 3), (l["completions"]!.AsArray().Count, l["matches"]!.AsArray().Count)));
 
         var run = _folder["run"];
-        var trained = await _folder.Client(["train", "--recipe", SmallRun.Recipe("self-judge-lora.yaml"), "--model", model, "--out", run,
+        var trained = await _folder.Client(["train", "--recipe", SmallRun.Recipe("self-judge-trial.yaml"), "--model", model, "--out", run,
             .. SmallRun.Set($"data.prompts={prompts}", "sampling.max_new_tokens=16", "stages.Self-Judge.steps=2",
                 "stages.Self-Judge.prompts=4", "stages.Self-Judge.samples=4")]);
         Assert.True(trained.ExitCode == 0, trained.ToString());

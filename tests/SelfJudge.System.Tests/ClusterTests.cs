@@ -105,7 +105,7 @@ public sealed class ClusterTests(UninterruptedRun uninterrupted) : IDisposable
     [InlineData("--redis", "localhost", "--redis localhost: write it as HOST:PORT")]
     [InlineData("--redis", "localhost:6379", "--redis and --clustering localhost contradict each other")]
     [InlineData("--cluster-id", "ours", "--cluster-id and --clustering localhost contradict each other")]
-    [InlineData("--cluster-id", "a/b", "--cluster-id a/b: must be of letters, digits, and . _ -")]
+    [InlineData("--cluster-id", "a/b", "--cluster-id a/b: may contain only letters, digits, and . _ -")]
     [InlineData("--clustering", "redis", "--clustering redis needs --redis HOST:PORT")]
     [InlineData("--clustering=redis", "--postgres=127.0.0.1:1", "--postgres and --clustering redis contradict each other")]
     [InlineData("--clustering=redis", "--primary=127.0.0.1:1", "--primary and --clustering redis contradict each other")]
@@ -118,7 +118,7 @@ public sealed class ClusterTests(UninterruptedRun uninterrupted) : IDisposable
 
     private static string[] TrainOn(string prompts, string model, string run, int steps, Silo silo) =>
     [
-        "train", "--recipe", SmallRun.Recipe("self-judge-lora.yaml"), "--model", model, "--out", run, "--cluster", silo.Gateway,
+        "train", "--recipe", SmallRun.Recipe("self-judge-trial.yaml"), "--model", model, "--out", run, "--cluster", silo.Gateway,
         .. SmallRun.Set($"data.prompts={prompts}", "model.dialogue_template=world", "judge.templates=[world]", "sampling.max_new_tokens=8",
             $"stages.Self-Judge.steps={steps}", "stages.Self-Judge.prompts=4"),
     ];

@@ -85,7 +85,7 @@ public sealed class CompareTests(UninterruptedRun uninterrupted) : IDisposable
         var complete = await _folder.Client([.. arguments, "--json"]);
         Assert.Equal(whole[^1] + "\n", complete.Output);
         Assert.Equal(4, server.Requests.Count);
-        await AssertFails($"{Out}:1: made of other models or answers, or with another judge, template, sampling, number of samples, seed "
+        await AssertFails($"{Out}:1: made with other models or answers, or with another judge, template, sampling, number of samples, seed "
             + $"or rule for inconsistent pairs; name another file with --out\n", [.. arguments, "--judge-template", "hh-helpful"]);
     }
 
@@ -129,8 +129,8 @@ public sealed class CompareTests(UninterruptedRun uninterrupted) : IDisposable
     public async Task An_endpoint_that_refuses_is_named(int status, string message)
     {
         await using var server = await ChatServer.Start(_ => (status, "no"));
-        await AssertFails($"prompt 0 was not judged: the judge at {server.Address} {message}\nthe 0 before it are in {Out}; the same "
-            + $"command goes on from there\n", Files(server, ["x"], ["y"]));
+        await AssertFails($"prompt 0 was not judged: the judge at {server.Address} {message}\nthe 0 before it are in {Out}; run the same "
+            + $"command to continue\n", Files(server, ["x"], ["y"]));
     }
 
     [Fact]
@@ -154,18 +154,18 @@ public sealed class CompareTests(UninterruptedRun uninterrupted) : IDisposable
         var (a, prompts) = (Answers("a.jsonl", ["x"]), _folder.Write("other.jsonl", """{"prompt": "Why?"}"""));
         await AssertFails($"{a} has no answer to prompt 1, 'Why?': both sides must answer the same prompts\n",
             ["compare", a, a, "--prompts", prompts, "--judge", "http://127.0.0.1:1/v1", "--judge-model", "m", "--out", Out]);
-        await AssertFails("--judge oracle: the oracle knows the built-in world's prompts only, and 'Once upon a time' is none of them; "
+        await AssertFails("--judge oracle: the oracle knows only the built-in world's prompts, and 'Once upon a time' is not one of them; "
             + "name a model or an endpoint as judge\n", ["compare", a, a, "--judge", "oracle", "--out", Out]);
         await AssertFails("--judge http://127.0.0.1:1/v1: name the model that is to judge there with --judge-model\n",
             ["compare", a, a, "--judge", "http://127.0.0.1:1/v1", "--out", Out]);
         await AssertFails("--judge-key-env NO_SUCH_KEY: there is no such environment variable, or it is empty\n",
             ["compare", a, a, "--judge", "http://127.0.0.1:1/v1", "--judge-model", "m", "--judge-key-env", "NO_SUCH_KEY", "--out", Out]);
-        await AssertFails("--judge: the key would go to judge.example in clear; write the address as https://HOST/v1\n",
+        await AssertFails("--judge: the key would go to judge.example unencrypted; write the address as https://HOST/v1\n",
             ["compare", a, a, "--judge", "http://judge.example/v1", "--judge-model", "m", "--judge-key-env", "PATH", "--out", Out]);
         foreach (var secret in new[] { "https://judge.example/v1?api_key=SECRET", "HTTPS://judge.example/v1?api_key=SECRET",
             "https://me:SECRET@judge.example/v1", "https://judge.example/v1#SECRET" })
-            await AssertFails("--judge: leave name, password and whatever follows ? or # out of the address; a key goes into an "
-                + "environment variable, which is named\n", ["compare", a, a, "--judge", secret, "--out", Out]);
+            await AssertFails("--judge: remove the user name, the password and anything after ? or # from the address; put the key in an "
+                + "environment variable and name that\n", ["compare", a, a, "--judge", secret, "--out", Out]);
         File.WriteAllText(_folder["bad.jsonl"], "{\"prompt\": \"Why?\"}\n");
         await AssertFails($"{_folder["bad.jsonl"]}:1: the row has no text \"answer\"\n",
             ["compare", a, _folder["bad.jsonl"], "--judge", "oracle", "--out", Out]);

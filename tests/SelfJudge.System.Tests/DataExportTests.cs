@@ -38,7 +38,7 @@ public sealed class DataExportTests(UninterruptedRun uninterrupted) : IDisposabl
             """{"prompt": [{"role": "system", "content": "x"}, {"role": "user", "content": "why ?"}], "chosen": "so .", "rejected": "no ."}""");
         foreach (var (source, output, message) in new[]
         {
-            (answers, "new.jsonl", $"{answers} has no pair to write: its answers are compared with none"),
+            (answers, "new.jsonl", $"{answers} has no pair to write: its answers have no rejected counterpart"),
             (pairs, "new.csv", $"--out {_folder["new.csv"]}: give it a name that ends with .jsonl or .parquet"),
             (pairs, "answers.jsonl", $"--out {answers} is there already: name another file, or delete it"),
             (pairs, "new.jsonl", "a prompt has 2 turns, and a plain text holds a single one; it ends with: why ?"),

@@ -64,7 +64,7 @@ public sealed class DataInspectTests : IDisposable
         Assert.True(ended.ExitCode == 0, ended.ToString());
         Assert.Contains("rows: 3 read, 1 kept, 1 pairs", ended.Output);
         Assert.Contains($"{file}:2: unknown role '7': a turn is of system, user or assistant", ended.Output);
-        Assert.Contains($"{file}:3: the row is of no known layout: it has \"Prompt\". Known are the layouts of TRL; ", ended.Output);
+        Assert.Contains($"{file}:3: the row has no known layout: it has \"Prompt\". The known layouts are TRL; ", ended.Output);
         Assert.Contains("2 of 3 rows are malformed, a share above 0.01: a run refuses this data unless data.max_malformed allows it",
             ended.Errors);
         var json = await _folder.Client("data", "inspect", "--data", file, "--json");
@@ -78,8 +78,8 @@ public sealed class DataInspectTests : IDisposable
         var file = _folder.Write("rows.jsonl", """{"prompt": "why ?"}""");
         var ended = await _folder.Client("data", "inspect", "--data", file);
         Assert.Equal(1, ended.ExitCode);
-        Assert.Contains($"{file}:1: the row is of no known layout: it has \"prompt\". Known are the layouts of TRL; ", ended.Output);
-        Assert.Contains($"{file}: no row is a pair that can be learned from", ended.Errors);
+        Assert.Contains($"{file}:1: the row has no known layout: it has \"prompt\". The known layouts are TRL; ", ended.Output);
+        Assert.Contains($"{file}: no row holds a usable pair", ended.Errors);
     }
 
     [Theory]

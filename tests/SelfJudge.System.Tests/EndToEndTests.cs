@@ -35,7 +35,7 @@ public sealed class EndToEndTests : IDisposable
 
         // The run is named as the model; its dialogue template comes with it.
         string[] Train(string run) =>
-            ["train", "--recipe", SmallRun.Recipe("self-judge-lora.yaml"), "--model", _folder["jsft"], "--data", data, "--out", run,
+            ["train", "--recipe", SmallRun.Recipe("self-judge-trial.yaml"), "--model", _folder["jsft"], "--data", data, "--out", run,
             .. SmallRun.Set($"stages.Self-Judge.steps={SelfJudgeSteps}", "stages.Self-Judge.prompts=4",
                 "stages.Self-Judge.learning_rate=1e-2", "stages.Self-Judge.checkpoint_every=1", "sampling.max_new_tokens=16")];
         await Killed(Train(_folder["run"]), _folder["run"], 2);

@@ -16,13 +16,13 @@ public sealed partial class ErrorTests
     [InlineData("localhost:")]
     [InlineData("localhost:99999")]
     public async Task A_cluster_without_a_port_is_refused(string cluster) =>
-        await AssertFails($"--cluster {cluster}: write the gateway of a silo as HOST:PORT, such as 127.0.0.1:30000, "
-            + "or the silos' server as redis://HOST:PORT/CLUSTER-ID or postgres://HOST:PORT/CLUSTER-ID",
+        await AssertFails($"--cluster {cluster}: write the gateway of a silo as HOST:PORT, such as 127.0.0.1:30000, or the cluster's "
+            + $"server as redis://HOST:PORT/CLUSTER-ID or postgres://HOST:PORT/CLUSTER-ID",
             SmallRun.Train(Run, "--cluster", cluster));
 
     [Theory]
     [InlineData("--seeds 0: must be a whole number from 1 to 1000", "demo", "--seeds", "0")]
-    [InlineData("--seeds 2: there are not so many seeds from --seed 18446744073709551615 on", "demo", "--seed", "18446744073709551615",
+    [InlineData("--seeds 2: too many seeds to count from --seed 18446744073709551615", "demo", "--seed", "18446744073709551615",
         "--seeds", "2")]
     [InlineData("--samples 0: must be a whole number from 1 to 1024", "submit", "prompts.jsonl", "--samples", "0", "--out",
         "answers.jsonl")]
@@ -39,12 +39,13 @@ public sealed partial class ErrorTests
     [InlineData("--out '': must not be empty", "train", "--recipe", "x", "--out", "")]
     [InlineData("--recipe '': must not be empty", "train", "--recipe", "")]
     [InlineData("prompts '': must not be empty", "submit", "", "--out", "x")]
-    [InlineData("tarin is no command of 'selfjudge': known are demo, jsft, train, plan, submit, compare, evaluate, generate, chat, "
-        + "judge, score, convert, recipes, data, reproduce, certificates, cluster, ui, runs, show, watch, cancel, resume, "
-        + "tokenize, detokenize",
+    [InlineData("tarin is not a command of 'selfjudge': known are demo, jsft, train, plan, submit, compare, evaluate, generate, chat, "
+        + "judge, score, convert, recipes, data, reproduce, certificates, cluster, ui, runs, show, watch, cancel, resume, tokenize, "
+        + "detokenize",
         "tarin", "--recipe", "x")]
-    [InlineData("vali is no command of 'selfjudge recipes': known are list, show, copy, validate, schema, explain", "recipes", "vali", "x")]
-    [InlineData("--nonsense is no option of 'selfjudge recipes validate': known are --set, --verbose", "recipes", "validate", "x",
+    [InlineData("vali is not a command of 'selfjudge recipes': known are list, show, copy, validate, schema, explain",
+        "recipes", "vali", "x")]
+    [InlineData("--nonsense is not an option of 'selfjudge recipes validate': known are --set, --verbose", "recipes", "validate", "x",
         "--nonsense", "1")]
     [InlineData("two is more than 'selfjudge show' takes: put a text with spaces between quotes, or see 'selfjudge show --help'", "show",
         "one", "two")]
@@ -80,8 +81,8 @@ public sealed partial class ErrorTests
     [Theory]
     [InlineData("--device tpu is unknown: write cpu, or cuda:N for the N-th GPU, counted from 0", "--device", "tpu")]
     [InlineData("--device cuda:99 *", "--device", "cuda:99")]
-    [InlineData("--dtype bfloat16 and --cluster contradict each other: the cluster's models are where its silos have them; "
-        + "start the silo with these options", "--dtype", "bfloat16", "--cluster", "localhost:1")]
+    [InlineData("--dtype bfloat16 and --cluster contradict each other: each silo chooses its own device and type; start the silo with "
+        + "these options", "--dtype", "bfloat16", "--cluster", "localhost:1")]
     public async Task A_device_that_is_not_there_or_not_the_clients_to_choose_is_said_first(string message, params string[] options)
     {
         foreach (var command in new[] { SmallRun.Train(Run), ["generate", "--model", _folder["none"], "--prompt", "hello"],

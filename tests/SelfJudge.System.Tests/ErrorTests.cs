@@ -131,7 +131,7 @@ public sealed partial class ErrorTests : IDisposable
         await AssertFails($"{prompts}:2: the row has no \"prompt\"; write rows as {{\"prompt\": \"…\"}}; it has \"question\"", "submit",
             prompts, "--model", _folder["model"], "--out", Run);
         await AssertFails($"{prompts}:2: the row has no \"prompt\"; write rows as {{\"prompt\": \"…\"}}; it has \"question\"", "train",
-            "--recipe", SmallRun.Recipe("self-judge-lora.yaml"), "--model", Model(), "--set", $"data.prompts={prompts}", "--out", Run);
+            "--recipe", SmallRun.Recipe("self-judge-trial.yaml"), "--model", Model(), "--set", $"data.prompts={prompts}", "--out", Run);
         _folder.Write("prompts.jsonl", """{"prompt": "where does the dog live ?""");
         await AssertFails($"{prompts}:1: *", "submit", prompts, "--model", _folder["model"], "--out", Run);
     }
@@ -141,7 +141,7 @@ public sealed partial class ErrorTests : IDisposable
     {
         var prompts = _folder.Write("prompts.jsonl");
         await AssertFails($"{prompts}: holds no rows", "submit", prompts, "--model", _folder["model"], "--out", Run);
-        await AssertFails($"{prompts}: holds no rows", "train", "--recipe", SmallRun.Recipe("self-judge-lora.yaml"), "--model", Model(),
+        await AssertFails($"{prompts}: holds no rows", "train", "--recipe", SmallRun.Recipe("self-judge-trial.yaml"), "--model", Model(),
             "--set", $"data.prompts={prompts}", "--out", Run);
     }
 
@@ -226,7 +226,7 @@ public sealed partial class ErrorTests : IDisposable
         foreach (var command in new string[][] { ["submit", "none.jsonl"], ["compare", "none", "none", "--judge", "oracle"],
             ["score", "--data", "none.jsonl", "--model", "none"] })
             foreach (var device in new[] { "/dev/full", "/dev/stdout" })
-                await AssertFails($"--out {device} is a device, a pipe or the system's own: name a file elsewhere",
+                await AssertFails($"--out {device} is a device, a pipe or a system file: name a file elsewhere",
                     [.. command, "--out", device]);
     }
 
@@ -235,9 +235,9 @@ public sealed partial class ErrorTests : IDisposable
     {
         Directory.CreateDirectory(Run);
         File.WriteAllText(Path.Combine(Run, "recipe.yaml"), "name: earlier");
-        await AssertFails($"{Run} holds a run already: go on with it by 'resume {Run}', or name another folder with --out",
+        await AssertFails($"{Run} holds a run already: continue it with 'resume {Run}', or name another folder with --out",
             SmallRun.Train(Run));
-        await AssertFails($"{Run} holds a run already: go on with it by 'resume {Run}', or name another folder with --out", "demo",
+        await AssertFails($"{Run} holds a run already: continue it with 'resume {Run}', or name another folder with --out", "demo",
             "--quick", "--out", Run);
         Assert.Equal(["recipe.yaml"], Directory.GetFileSystemEntries(Run).Select(Path.GetFileName));
     }

@@ -36,7 +36,7 @@ public sealed class OutageTests(UninterruptedRun uninterrupted) : IDisposable
         {
             silo.Process.Terminate();
             var ended = await silo.Process.End();
-            Assert.Equal((0, $"no Redis answers at {redis.Address}: this silo ends without leave of the others\n"),
+            Assert.Equal((0, $"no Redis answers at {redis.Address}: this silo ends without handing over its work\n"),
                 (ended.ExitCode, ended.Errors));
         }
     }

@@ -107,10 +107,10 @@ public sealed class PlanTests : IDisposable
     public async Task A_recipes_automatic_template_is_the_models_as_in_a_run()
     {
         var prompts = _folder.Write("prompts.jsonl", """{"prompt": "a"}""");
-        var ended = await _folder.Client("plan", "--recipe", SmallRun.Recipe("self-judge-lora.yaml"), "--model", TestData.Path("llama"),
+        var ended = await _folder.Client("plan", "--recipe", SmallRun.Recipe("self-judge-trial.yaml"), "--model", TestData.Path("llama"),
             "--no-dry-run", "--set", $"data.prompts={prompts}");
         Assert.True(ended.ExitCode == 0, ended.ToString());
-        Assert.Contains("has no chat_template, so its prompts are put by the dialogue template 'paper'", ended.Errors,
+        Assert.Contains("has no chat_template, so its prompts use the dialogue template 'paper'", ended.Errors,
             StringComparison.Ordinal);
     }
 

@@ -35,7 +35,7 @@ public sealed class RecipesTests : IDisposable
             "stages: [{name: S, method: sft, steps: 1, learning_rate: 1, policy_examples: 1}]");
         Assert.Contains("smoke is valid: 1 stages, 1 steps", (await _folder.Client("recipes", "validate", "smoke")).Output);
         var unknown = await _folder.Client("train", "--recipe", "smok");
-        Assert.Equal((1, "smok: no such recipe file, and none of that name comes with the program; 'recipes list' shows those that do\n"),
+        Assert.Equal((1, "smok: no such recipe file or built-in recipe; 'recipes list' shows the built-in ones\n"),
             (unknown.ExitCode, unknown.Errors));
     }
 }

@@ -26,7 +26,7 @@ public sealed class RunsCommandTests(UninterruptedRun uninterrupted) : IDisposab
         // A folder in use is nobody else's.
         await AssertFails($"process {running.Id} is executing the run in {Run}; watch it with 'watch {Run}', "
             + $"or stop it with 'cancel {Run}'", "resume", "one");
-        await AssertFails("runs/one holds a run already: go on with it by 'resume runs/one', or name another folder with --out",
+        await AssertFails("runs/one holds a run already: continue it with 'resume runs/one', or name another folder with --out",
             SmallRun.Train("runs/one"));
 
         var cancelled = await Succeed("cancel", "one");
@@ -81,7 +81,7 @@ public sealed class RunsCommandTests(UninterruptedRun uninterrupted) : IDisposab
         await running.Kill();
         var watched = await watching.End();
         Assert.True(watched.ExitCode == 1, watched.ToString());
-        Assert.Equal($"the process that executed run one is gone; 'resume {Run}' goes on with it\n", watched.Errors);
+        Assert.Equal($"the process that executed run one is gone; 'resume {Run}' continues it\n", watched.Errors);
     }
 
     [Fact]

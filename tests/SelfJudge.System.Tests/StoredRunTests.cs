@@ -51,7 +51,7 @@ public sealed class StoredRunTests : IDisposable
         _folder.Write("run/log.txt", "mine");
         var ended = await Succeed("train", TestData.Path("stored/format-0/begun/recipe.yaml"), "--set", "stages.SFT.schedule=Cosine",
             "--out", "run");
-        Assert.Contains("left aside, since the stage's method has no use for it: stages[0].", ended.Errors);
+        Assert.Contains("ignored, because the stage's method does not use it: stages[0].", ended.Errors);
 
         // Pruned, it still has its adapter and the model below that; deleted, only the log is left.
         Assert.Contains("would free", (await Succeed("runs", "delete", "run", "--dry-run")).Output);

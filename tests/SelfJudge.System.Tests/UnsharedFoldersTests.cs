@@ -74,7 +74,7 @@ public sealed class UnsharedFoldersTests(UninterruptedRun uninterrupted) : IDisp
         await using var other = await Silo.StartWithout([data], _folder, Host("other"));
         await using var first = await Silo.Start(_folder, Host("first"));
         await using var second = await Silo.Start(_folder, Host("second"));
-        await using var client = _folder.StartClient(["train", "--recipe", SmallRun.Recipe("self-judge-lora.yaml"), "--model",
+        await using var client = _folder.StartClient(["train", "--recipe", SmallRun.Recipe("self-judge-trial.yaml"), "--model",
             TestData.Path("llama"), "--out", Run, "--cluster", $"redis://{redis.Address}/ours",
             .. SmallRun.Set($"data.prompts={data}/prompts.jsonl", "sampling.max_new_tokens=16", "stages.Self-Judge.steps=30",
                 "stages.Self-Judge.prompts=4", "stages.Self-Judge.samples=2")]);

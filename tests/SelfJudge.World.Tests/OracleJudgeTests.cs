@@ -23,6 +23,6 @@ public sealed class OracleJudgeTests
     {
         var e = await Assert.ThrowsAsync<ArgumentException>(() =>
             OracleJudge.Instance.Judge([new Turn(Role.User, "Why is the sky blue?")], "a", "b", default));
-        Assert.Equal("the oracle knows the built-in world's prompts only, and 'Why is the sky blue?' is none of them", e.Message);
+        Assert.Equal("the oracle knows only the built-in world's prompts, and 'Why is the sky blue?' is none of them", e.Message);
     }
 }

@@ -65,7 +65,7 @@ public sealed class WorldTrainingDataTests
     public void Prompts_without_end_have_no_epochs()
     {
         var stage = new StageRecipe { Name = "S", Method = StageMethod.SelfJudge, Prompts = 4, Epochs = 3 };
-        Assert.Contains("the prompts have no end",
+        Assert.Contains("the prompts are unlimited",
             Assert.Throws<RecipeException>(() =>
             EpochSteps.Resolve(new Recipe { Stages = [stage] }, new WorldTrainingData(10, 1))).Message);
     }

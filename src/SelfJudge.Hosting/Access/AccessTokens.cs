@@ -57,13 +57,13 @@ public sealed class AccessTokens
     private string? Add(string[] parts)
     {
         if (parts is not [var name, var role, var token, .. var most] || most.Length > 2)
-            return "write NAME ROLE TOKEN, and behind it, if you like, how many runs at once, and how many prompts";
+            return "write NAME ROLE TOKEN, optionally followed by a limit of concurrent runs and a limit of prompts";
         if (!Roles.TryGetValue(role, out var known))
             return $"roles are {string.Join(", ", Roles.Keys)}";
         int?[] quota = [.. most.Select(m => int.TryParse(m, NumberStyles.None, CultureInfo.InvariantCulture, out var n) ? n : 0),
             null, null];
         if (quota.Contains(0))
-            return "behind the token stands how many runs at once, and then how many prompts: 1 or more";
+            return "the limits of runs and prompts after the token must be 1 or more";
         return token.Length < Shortest ? $"a token has {Shortest} characters or more: 'openssl rand -hex 32' makes one"
             : _callers.TryAdd(HashOf(token), new Caller(name, known, new CallerQuota(quota[0], quota[1]))) ? null
             : "another line has the same token";

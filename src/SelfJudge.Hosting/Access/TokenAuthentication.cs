@@ -41,7 +41,8 @@ internal sealed partial class TokenAuthentication(IOptionsMonitor<Authentication
     {
         Response.StatusCode = StatusCodes.Status401Unauthorized;
         Response.Headers.WWWAuthenticate = "Basic realm=\"SelfJudge: your token as the password\", charset=\"UTF-8\"";
-        return Response.WriteAsync("Who may look has a token: the password in a browser, or a header 'Authorization: Bearer TOKEN'.\n");
+        return Response.WriteAsync("A token is required: enter it as the password in a browser, or send the header 'Authorization: Bearer "
+            + "TOKEN'.\n");
     }
 
     private static string? PasswordOf(string? parameter)

@@ -35,7 +35,7 @@ public sealed record PostgresStore(DnsEndPoint Server) : ClusterStore(Server)
         }
         catch (NpgsqlException e)
         {
-            throw new IOException($"what listens at {Address} is no PostgreSQL that lets us in: {e.Message}", e);
+            throw new IOException($"what listens at {Address} is not a PostgreSQL server, or refused the connection: {e.Message}", e);
         }
     }
 

@@ -35,7 +35,7 @@ public sealed record RedisStore(DnsEndPoint Server) : ClusterStore(Server)
         }
         catch (RedisException e)
         {
-            throw new IOException($"what listens at {Address} is no Redis that lets us in: {e.Message}", e);
+            throw new IOException($"what listens at {Address} is not a Redis server, or refused the connection: {e.Message}", e);
         }
     }
 

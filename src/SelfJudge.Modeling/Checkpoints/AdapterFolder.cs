@@ -156,7 +156,7 @@ public static class AdapterFolder
     {
         if (!JsonFile.IsSet(json[key]))
             return null;
-        var patterns = json[key] as JsonObject ?? throw new InvalidDataException($"{key} is no object of patterns and their values");
+        var patterns = json[key] as JsonObject ?? throw new InvalidDataException($"{key} is not an object of patterns and their values");
         foreach (var (pattern, value) in patterns)
             try
             {

@@ -121,7 +121,7 @@ internal sealed partial class CheckpointTensors : IDisposable
         var known = layout.Parameters.Select(p => p.Name).ToHashSet(StringComparer.Ordinal);
         if (_fileOf.Keys.Order(StringComparer.Ordinal).FirstOrDefault(name => !known.Contains(name) && !mayBeExtra(name)) is { } extra)
             throw new InvalidDataException(
-                $"{_fileOf[extra].Path}: tensor {extra} has no place in what is supported; without it the results would be wrong");
+                $"{_fileOf[extra].Path}: tensor {extra} is not supported; ignoring it would give wrong results");
     }
 
     /// <summary>Copies every parameter of a buffer from the map into its place. Nothing else is held meanwhile, but for a block where the

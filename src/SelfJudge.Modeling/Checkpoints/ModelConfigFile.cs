@@ -117,7 +117,7 @@ internal static class ModelConfigFile
             null => [],
             JsonArray list when list.All(a => a is JsonValue v && v.TryGetValue<string>(out _)) =>
                 list.Select(a => a!.GetValue<string>()).ToList(),
-            var other => throw new InvalidDataException($"architectures is {JsonFile.Shown(other)}, which is no list of names"),
+            var other => throw new InvalidDataException($"architectures is {JsonFile.Shown(other)}, which is not a list of names"),
         };
         var known = family.KindredClasses.Append(family.ClassName).SelectMany(c => Heads.Select(h => c + h)).ToList();
         return named.Find(a => !known.Contains(a)) is { } unknown
@@ -166,7 +166,7 @@ internal static class ModelConfigFile
                     ? name == "sliding_attention"
                 : throw new InvalidDataException(
                     $"layer_types names {t?.ToJsonString() ?? "null"}; supported are full_attention and sliding_attention"))],
-            var other => throw new InvalidDataException($"layer_types is {JsonFile.Shown(other)}, which is no list"),
+            var other => throw new InvalidDataException($"layer_types is {JsonFile.Shown(other)}, which is not a list"),
         };
         if (sliding is not null && sliding.Count != layers)
             throw new InvalidDataException($"layer_types names {sliding.Count} layers, num_hidden_layers is {layers}");
@@ -199,7 +199,7 @@ internal static class ModelConfigFile
             null => [],
             JsonArray several => [.. several.Select(id =>
                 id is JsonValue v && v.TryGetValue<int>(out var found) ? found
-                    : throw new InvalidDataException($"eos_token_id is {JsonFile.Shown(several)}, which is no list of integers"))],
+                    : throw new InvalidDataException($"eos_token_id is {JsonFile.Shown(several)}, which is not a list of integers"))],
             _ => [json.Value<int>("eos_token_id")!.Value],
         };
         return ids.All(id => id >= 0 && id < vocabulary) ? ids

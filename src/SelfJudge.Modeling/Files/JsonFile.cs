@@ -19,7 +19,7 @@ internal static class JsonFile
         try
         {
             if (new FileInfo(path).Length is var length and > MaxLength)
-                throw new InvalidDataException($"{length} bytes are more than such a file has");
+                throw new InvalidDataException($"{length} bytes are too many for such a file");
             FileKind.Check(path);
             return read(JsonNode.Parse(File.ReadAllText(path), null, Strict) as JsonObject
                 ?? throw new InvalidDataException("not a JSON object"));

@@ -32,6 +32,6 @@ internal static class HostMemory
         WorkKind.Sampling => "lower model.max_active_sequences or sampling.max_new_tokens",
         WorkKind.Judging => "lower model.max_length",
         WorkKind.Training => "lower optimizer.max_tokens_per_batch, set optimizer.gradient_checkpointing, or train an adapter",
-        _ => "take a smaller model, or train adapters, which share the weights that they stand on",
+        _ => "use a smaller model, or train adapters, which share their base weights",
     };
 }

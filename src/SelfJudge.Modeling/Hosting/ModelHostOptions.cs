@@ -26,9 +26,8 @@ public enum WeightDtype
 public static class WeightDtypes
 {
     /// <summary>For the help of an option.</summary>
-    public const string Meaning = "The type of weights that are not trained; auto is float32 on cpu and bfloat16 on a GPU. "
-        + "rounded is bfloat16 on a cpu with avx512_bf16, whose products round activations to bfloat16 too: faster, and results differ "
-            + "from exact ones by some 3e-3.";
+    public const string Meaning = "The type of frozen weights. auto is float32 on a CPU and bfloat16 on a GPU. rounded also rounds "
+        + "activations to bfloat16: it needs a CPU with avx512_bf16, is faster, and changes results by about 3e-3.";
 
     /// <summary>What is said wherever results come from rounded products.</summary>
     public const string Rounding = "activations rounded to bfloat16 in products (some 3e-3 off)";

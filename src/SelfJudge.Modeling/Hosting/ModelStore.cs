@@ -218,8 +218,8 @@ internal sealed class ModelStore(ModelHostOptions options, HostDevice device, Ti
             throw new ArgumentException($"'{spec.From}' has an adapter without a scalar head: "
                 + "merge it first, or train an adapter of another shape on its base");
         if (spec.Lora is not null && from.Model.Adapter is not null)
-            throw new ArgumentException($"'{spec.From}' has an adapter already: "
-                + "train that one on (leave the adapter's shape out), or merge it first");
+            throw new ArgumentException($"'{spec.From}' has an adapter already: continue training it (leave the adapter's shape out), or "
+                + $"merge it first");
         var adapter = spec.Lora is { } lora
             ? LoraAdapter.Random(from.Model.Config, lora with { ScalarHead = withHead }, device.Torch, spec.Seed)
             : from.Model.Adapter!.Clone();

@@ -85,7 +85,7 @@ public static class TorchRuntime
         var bytes = File.ReadAllBytes(original);
         if (ElfVersionNeeds.MakeWeak(bytes, UnusedVersion) == 0)
             throw new DllNotFoundException(
-                $"{original} cannot be loaded, and not for want of {UnusedVersion}: run ldd on it to see what is missing");
+                $"{original} cannot be loaded, and a missing {UnusedVersion} is not the cause: run ldd on it to see what is missing");
         Directory.CreateDirectory(folder);
         var target = Path.Combine(folder, TorchSharpLibrary);
         if (File.Exists(target) && File.ReadAllBytes(target).AsSpan().SequenceEqual(bytes))

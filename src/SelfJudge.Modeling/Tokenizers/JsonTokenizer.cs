@@ -43,8 +43,8 @@ public sealed class JsonTokenizer : TextTokenizer
         EosToken = settings.FindEos(_special) ?? FindSpecial(settings.EosId) ?? parts.TemplateEos
             ?? FindSpecial("<|end_of_text|>") ?? FindSpecial("<|endoftext|>") ?? FindSpecial("</s>")
             ?? throw new InvalidDataException(
-                "which token ends a text is said nowhere: name eos_token in tokenizer_config.json or special_tokens_map.json, or "
-                + "eos_token_id in config.json");
+                "no file names the end token: name eos_token in tokenizer_config.json or special_tokens_map.json, or eos_token_id in "
+                + "config.json");
         AddsEos = settings.AddEos ?? parts.TemplateEos is not null;
     }
 

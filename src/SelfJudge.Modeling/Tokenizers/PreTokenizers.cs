@@ -71,7 +71,7 @@ internal static class PreTokenizers
     private static Func<PreToken, IEnumerable<PreToken>> Cutter(Pattern pattern, string behavior, bool isInverted = false) =>
         behavior is "Isolated" or "Removed" or "Contiguous" or "MergedWithPrevious" or "MergedWithNext"
             ? word => Cut(word, pattern, behavior, isInverted)
-            : throw new InvalidDataException($"a pre-tokenizer has the behavior '{behavior}', which there is not");
+            : throw new InvalidDataException($"a pre-tokenizer has the behavior '{behavior}', which is unknown");
 
     // Cuts where a pattern matches; the behavior says what becomes of the matches.
     private static IEnumerable<PreToken> Cut(PreToken word, Pattern pattern, string behavior, bool isInverted)

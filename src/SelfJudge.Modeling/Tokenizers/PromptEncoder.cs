@@ -188,7 +188,7 @@ public sealed class PromptEncoder
         var last = parts.FindLastIndex(p => !p.IsControl && p.Text.Contains(said, StringComparison.Ordinal));
         if (last < 0)
             throw new InvalidDataException(
-                $"{Dialogue.Name}: the template changes what the assistant says, so no judge can be asked by it");
+                $"{Dialogue.Name}: the template changes what the assistant says, so it cannot format a judge prompt");
         var until = parts[last].Text.LastIndexOf(said, StringComparison.Ordinal);
         return ([.. parts.Take(last), new TemplatePart(parts[last].Text[..until] + asked.Opening, false)], !Dialogue.WritesBegin);
     }

@@ -73,7 +73,7 @@ internal static class TokenizerJson
             if (model.String(affix) is { Length: > 0 })
                 throw new InvalidDataException($"model.{affix} is not supported");
         if (model.TryGetProperty("dropout", out var dropout) && dropout is { ValueKind: JsonValueKind.Number } && dropout.GetDouble() != 0)
-            throw new InvalidDataException("model.dropout cuts the same text otherwise each time, which is not supported: set it to null");
+            throw new InvalidDataException("model.dropout makes tokenization random, which is not supported: set it to null");
         var merges = Merges(model, vocabulary);
         int? unknown = model.String("unk_token") is { } name ? IdOf(name, "unk_token", vocabulary) : null;
         var (hasBytes, fusesUnknown) = (model.Flag("byte_fallback") ?? false, model.Flag("fuse_unk") ?? false);

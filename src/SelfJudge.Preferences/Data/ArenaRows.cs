@@ -7,12 +7,12 @@ namespace SelfJudge.Preferences.Data;
 internal static class ArenaRows
 {
     private const string OneTurn =
-        "; none where the two conversations differ before their last answer, since nobody said which of the earlier ones is better";
+        "; ties, and conversations that differ earlier, give no pair";
 
     /// <summary>Columns of texts, each of which is a list of turns in JSON.</summary>
     public static RowLayout Votes { get; } = new("Chatbot Arena 55k",
         ["prompt", "response_a", "response_b", "winner_model_a", "winner_model_b"],
-        "the winner's answer against the other; no pair where it is a tie" + OneTurn,
+        "the winner's answer against the other" + OneTurn,
         row =>
         {
             var questions = Texts(row, "prompt");
@@ -23,7 +23,7 @@ internal static class ArenaRows
     /// <summary>Whole conversations.</summary>
     public static RowLayout Conversations { get; } = new("Chatbot Arena and MT-Bench conversations",
         ["conversation_a", "conversation_b", "winner"],
-        "the winner's last answer against the other, in MT-Bench the answer of the judged `turn`; no pair where it is a tie" + OneTurn,
+        "the winner's last answer (in MT-Bench, that of the judged `turn`) against the other" + OneTurn,
         row => RowComparison.OfDialogues(Dialogue(row, "conversation_a"), Dialogue(row, "conversation_b"), row.Text("winner") switch
         {
             "model_a" => 1,
@@ -47,7 +47,7 @@ internal static class ArenaRows
     private static List<Turn> Dialogue(List<string> questions, List<string> answers) =>
         questions.Count > 0 && questions.Count == answers.Count
             ? [.. questions.Zip(answers).SelectMany(t => new[] { new Turn(Role.User, t.First), new Turn(Role.Assistant, t.Second) })]
-            : throw new KeyNotFoundException("the questions and answers are not equally many");
+            : throw new KeyNotFoundException("the numbers of questions and answers differ");
 
     private static List<string> Texts(JsonElement row, string key)
     {
@@ -59,7 +59,7 @@ internal static class ArenaRows
         }
         catch (JsonException)
         {
-            throw new KeyNotFoundException($"\"{key}\" is no list of texts in JSON");
+            throw new KeyNotFoundException($"\"{key}\" is not a JSON list of texts");
         }
     }
 }

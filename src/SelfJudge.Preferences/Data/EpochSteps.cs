@@ -33,7 +33,7 @@ public static class EpochSteps
     private static (long Examples, long PerStep) PerStep(Recipe recipe, StageRecipe stage, TrainingData data)
     {
         if (stage.Spec.IsRollout)
-            return (data.PromptCount ?? throw new RecipeException($"stage {stage.Name}: the prompts have no end: give steps, not epochs"),
+            return (data.PromptCount ?? throw new RecipeException($"stage {stage.Name}: the prompts are unlimited: give steps, not epochs"),
                 stage.Prompts);
         if (stage.Spec.Data == StepData.Pairs)
             return (data.Pairs.Count, stage.Prompts);

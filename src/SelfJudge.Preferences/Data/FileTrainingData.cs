@@ -106,7 +106,7 @@ public sealed class FileTrainingData : TrainingData
         var kept = SpilledRows.Prompts(prompts.Where(p => !heldOut.Contains(Key(p))));
         return kept.Count > 0 ? kept
             : throw new DataException(
-            $"{file}: every prompt of it is one that the pairs hold out; give it other prompts, or leave data.prompts out");
+            $"{file}: all its prompts are held out for evaluation; give it other prompts, or leave data.prompts out");
     }
 
     private static int Copies(double weight, CounterRandom chance) => (int)weight + (weight % 1 > 0 && chance.Chance(weight % 1) ? 1 : 0);

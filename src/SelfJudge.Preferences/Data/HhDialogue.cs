@@ -8,8 +8,8 @@ namespace SelfJudge.Preferences.Data;
 internal static partial class HhDialogue
 {
     public static RowLayout Layout { get; } = new("HH-RLHF", ["chosen", "rejected"],
-        "the last answer of `chosen` against that of `rejected`; both are whole dialogues, as texts with `Human:` and `Assistant:` or as "
-        + "lists of turns, and what stands before their last answers is the prompt",
+        "the last answers of two whole dialogues (lists of turns, or texts with `Human:` and `Assistant:`); the turns before them are the "
+        + "prompt",
         row => RowComparison.OfDialogues(Whole(row.Value("chosen"), "chosen"), Whole(row.Value("rejected"), "rejected"), lead: 1));
 
     /// <summary>A dialogue that ends with an answer, in either form.</summary>
@@ -19,8 +19,8 @@ internal static partial class HhDialogue
             : value is { ValueKind: JsonValueKind.String } text ? Parse(text.GetString()!) : throw RowValues.NoText(key);
         return turns?.Count > 0 && turns[^1].Role == Role.Assistant ? turns
             : throw new KeyNotFoundException(
-                $"\"{key}\" is no dialogue with an answer of the assistant: write turns as \\n\\nHuman: and \\n\\nAssistant:, or give a "
-                + "\"prompt\"");
+                $"\"{key}\" is not a dialogue with an assistant's answer: write turns as \\n\\nHuman: and \\n\\nAssistant:, or give a "
+                + $"\"prompt\"");
     }
 
     /// <summary>The turns of a dialogue that ends where an answer is to begin; null where it is none.</summary>

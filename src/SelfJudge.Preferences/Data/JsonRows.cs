@@ -178,14 +178,14 @@ internal static class JsonRows
         private string Problem(JsonException e, bool isLine)
         {
             if (IsBlank)
-                return "nothing stands between two commas";
+                return "a row is missing between two commas";
             var message = e.Message;
             var what = message.IndexOf(" LineNumber: ", StringComparison.Ordinal) is > 0 and var end ? message[..end] : message;
             var at = e.BytePositionInLine is { } position
                 ? $" ({(e.LineNumber > 0 ? $"its line {e.LineNumber + 1}, " : "")}byte {position + 1})" : "";
             var hint = isLine && what.Contains("an open JSON object or array", StringComparison.Ordinal)
-                ? "; a row of JSON Lines stands on one line: where rows go over several lines, give the file a name that ends with .json"
-                : IsPythonNumber(e) ? "; NaN and Infinity are no JSON: write null in their place"
+                ? "; a JSON Lines row must be on one line: if rows span several lines, give the file a name that ends with .json"
+                : IsPythonNumber(e) ? "; NaN and Infinity are not valid JSON: write null in their place"
                 : "";
             return $"not JSON: {what.TrimEnd('.')}{at}{hint}";
         }

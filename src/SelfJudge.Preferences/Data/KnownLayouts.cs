@@ -17,30 +17,29 @@ internal static class KnownLayouts
         HhDialogue.Layout,
         UltraFeedback.Layout,
         new("PKU-SafeRLHF", ["prompt", "response_0", "response_1", "better_response_id"],
-            "the response that `better_response_id` names, which is the more helpful one, against the other",
+            "the more helpful response, named by `better_response_id`, against the other",
             row => RowComparison.Of(User(row, "prompt"), row.Text("response_0"), row.Text("response_1"),
                 Choice(row, "better_response_id"))),
         new("SHP", ["history", "human_ref_A", "human_ref_B", "labels"],
-            "comment A against comment B where `labels` is 1, else the other way round",
+            "A against B if `labels` is 1, otherwise B against A",
             row => RowComparison.Of(User(row, "history"), row.Text("human_ref_B"), row.Text("human_ref_A"), Choice(row, "labels"))),
         new("Nectar", ["prompt", "answers"],
-            "the answer of the best `rank` against one drawn from those ranked lower",
+            "the best `rank` against a random lower one",
             row => RowComparison.OfBest(HhDialogue.Prompt(row.Text("prompt")) ?? User(row, "prompt"),
                 row.Items("answers").Select(a => (a.Text("answer"), -a.Number("rank"))))) { Keys = ["answer", "rank"] },
         new("Orca DPO", ["question", "chosen", "rejected"],
-            "`chosen` against `rejected`; the `system` message, where there is one, stands before the question",
+            "`chosen` against `rejected`, with an optional `system` message",
             row => RowComparison.Of(RowTurns.Behind(row.TextOrNone("system"), User(row, "question")), row.Text("chosen"),
                 row.Text("rejected"))) { Keys = ["system"] },
         new("Distilabel Orca", ["input", "generations", "chosen", "rejected"],
-            "`chosen` against `rejected`; the `system` message, where there is one, stands before the question",
+            "`chosen` against `rejected`, with an optional `system` message",
             row => RowComparison.Of(RowTurns.Behind(row.TextOrNone("system"), User(row, "input")), row.Text("chosen"),
                 row.Text("rejected"))) { Keys = ["system"] },
         new("HelpSteer2 preferences", ["prompt", "response_1", "response_2", "preference_strength"],
-            "the second response against the first where `preference_strength` is positive, the first against the second where it is "
-            + "negative; none where it is 0",
+            "a positive `preference_strength` prefers the second response, a negative one the first",
             row => RowComparison.Of(HelpSteer(row), row.Text("response_2"), row.Text("response_1"), row.Number("preference_strength"))),
         new("HelpSteer2 ratings", ["prompt", "response", "helpfulness"],
-            "of all rows of one prompt, the response of the highest `helpfulness` against one drawn from those rated lower",
+            "the highest `helpfulness` among a prompt's rows against a random lower one",
             rows => [RowComparison.OfBest(HelpSteer(rows[0]), rows.Select(r => (r.Text("response"), r.Number("helpfulness"))))])
             { Together = "prompt" },
         new("Stack Exchange paired", ["question", "response_j", "response_k"],
@@ -53,20 +52,20 @@ internal static class KnownLayouts
             + "`TL;DR:`",
             row => row.Items("summaries").Select(s => s.Text("text")).ToList() is [var first, var second]
                 ? RowComparison.Of([new Turn(Role.User, Post(row.Value("info")!.Value))], first, second, Choice(row, "choice"))
-                : throw new KeyNotFoundException("\"summaries\" are to be two"))
+                : throw new KeyNotFoundException("\"summaries\" must have two entries"))
             { Keys = ["subreddit", "title", "post", "article"] },
         new("WebGPT comparisons", ["question", "answer_0", "answer_1", "score_0", "score_1"],
-            "the answer of the higher score against the other; none where both are 0",
+            "the higher score against the lower",
             row => RowComparison.Of([new Turn(Role.User, row.Value("question") is { ValueKind: JsonValueKind.Object } question
                 ? question.Text("full_text") : row.Text("question"))], row.Text("answer_0"), row.Text("answer_1"),
                 row.Number("score_0") - row.Number("score_1"))) { Keys = ["full_text"] },
         MessageTrees.Trees,
         MessageTrees.Messages,
         new("KTO", ["prompt", "completion", "label"],
-            "of all rows of one prompt, a completion whose `label` is true against one drawn from those whose label is false",
+            "a completion labelled true against a random one of the same prompt labelled false",
             rows => KtoRows(rows)) { Together = "prompt" },
         new("LLaMA-Factory, Alpaca", ["instruction", "chosen", "rejected"],
-            "`chosen` against `rejected`; `input`, where there is one, is a line below `instruction`",
+            "`chosen` against `rejected`; an optional `input` follows `instruction`",
             row => RowComparison.Of(Alpaca(row), row.Text("chosen"), row.Text("rejected"))) { Keys = ["input", "system", "history"] },
         new("LLaMA-Factory, ShareGPT", ["conversations", "chosen", "rejected"],
             "`chosen` against `rejected`; the prompt is the `conversations`",
@@ -75,8 +74,8 @@ internal static class KnownLayouts
                 var turns = RowTurns.Prompt(row.Value("conversations")!.Value, "conversations");
                 return Pair(row, RowTurns.Behind(row.TextOrNone("system"), turns));
             }) { Keys = ["system"] },
-        new("Triplets of a run before they had TRL's columns", ["Prompt", "Chosen", "Rejected"],
-            "`Chosen` against `Rejected`; of the prompt there is only its last turn",
+        new("Triplets with capitalized columns", ["Prompt", "Chosen", "Rejected"],
+            "`Chosen` against `Rejected`; the prompt has only its last turn",
             row => RowComparison.Of(User(row, "Prompt"), row.Text("Chosen"), row.Text("Rejected"))),
     ];
 
@@ -84,10 +83,11 @@ internal static class KnownLayouts
     public static IReadOnlyList<RowLayout> Answers { get; } =
     [
         new("Alpaca", ["instruction", "output"],
-            "`output` answers `instruction`, with `input` a line below it; a pair where `output` is a list of two, the better one first",
+            "`output` answers `instruction` and an optional `input`; a list of two outputs is a pair, the better one first",
             row => row.Value("output") is { ValueKind: JsonValueKind.Array } both
                 ? both.EnumerateArray().Select(o => o.ToString()).ToList() is [var better, var worse]
-                    ? RowComparison.Of(Alpaca(row), better, worse) : throw new KeyNotFoundException("\"output\" is to be a text, or two")
+                    ? RowComparison.Of(Alpaca(row), better, worse) : throw new KeyNotFoundException("\"output\" must be a text or a list "
+                        + "of two texts")
                 : RowComparison.OfAnswer(Alpaca(row), row.Text("output"))) { Keys = ["input", "system", "history"] },
         new("ShareGPT", ["conversations"], "the last turn answers those before it", row => Dialogue(row, "conversations"))
             { Keys = ["system"] },
@@ -151,7 +151,7 @@ internal static class KnownLayouts
         var earlier = row.Value("history") is null ? [] : row.Items("history").SelectMany(round =>
             round.EnumerateArray().Select(t => t.ToString()).ToList() is [var question, var answer]
                 ? new[] { new Turn(Role.User, question), new Turn(Role.Assistant, answer) }
-                : throw new KeyNotFoundException("\"history\" has a round that is no question with its answer"));
+                : throw new KeyNotFoundException("\"history\" has a round that is not a question and its answer"));
         return RowTurns.Behind(row.TextOrNone("system"), [.. earlier, new Turn(Role.User, asked)]);
     }
 

@@ -9,8 +9,7 @@ internal static class MessageTrees
     private const int MostTurns = 200;
 
     private const string Rule =
-        "wherever several answers to a message are ranked, the best against one drawn from the others; the prompt is the "
-        + "conversation up to there";
+        "at each message with ranked answers, the best against a random other one";
 
     private static readonly string[] Keys = ["text", "role", "replies", "rank", "parent_id"];
 
@@ -29,7 +28,8 @@ internal static class MessageTrees
         return first.Count == 1 && rows.DistinctBy(r => r.Text("message_id")).Count() == rows.Count
             ? Comparisons(first[0], [], message => replies[message.Text("message_id")])
             : throw new KeyNotFoundException(
-                "the messages of its \"message_tree_id\" are no tree: one has no \"parent_id\", and each has a \"message_id\" of its own");
+                "the messages of its \"message_tree_id\" do not form a tree: exactly one must lack a \"parent_id\", and each needs a "
+                + "unique \"message_id\"");
     })
     {
         Keys = Keys,

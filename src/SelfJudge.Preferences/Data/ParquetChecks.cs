@@ -19,11 +19,11 @@ internal static class ParquetChecks
         stream.Position = stream.Length - 8;
         stream.ReadExactly(tail);
         if (!tail[4..].SequenceEqual("PAR1"u8))
-            throw new InvalidDataException("it does not end as one: it is truncated, or something else");
+            throw new InvalidDataException("it has no Parquet footer: it is truncated, or in another format");
         var length = BinaryPrimitives.ReadUInt32LittleEndian(tail);
         if (length > stream.Length - 12 || length > MaxFooterBytes)
             throw new InvalidDataException(
-                $"its footer is to have {length} bytes, of {stream.Length} in all and at most {MaxFooterBytes >> 20} MiB");
+                $"its footer claims {length} bytes, of {stream.Length} in all and at most {MaxFooterBytes >> 20} MiB");
         var footer = new byte[length];
         stream.Position = stream.Length - 8 - length;
         stream.ReadExactly(footer);

@@ -22,7 +22,7 @@ internal static class ParquetRows
         var names = Columns(reader.Metadata!.Schema);
         var fields = Guard(file, () => Fields(reader, leaves, layouts.KeysOf(names)));
         if (leaves.Count == 0)
-            throw new DataException($"{file}: has no column that rows are read by, but {string.Join(", ", names.Take(6))}. "
+            throw new DataException($"{file}: has no known column, only {string.Join(", ", names.Take(6))}. "
                 + layouts.Expected);
         var number = 0L;
         for (var group = 0; group < reader.RowGroupCount; group++)

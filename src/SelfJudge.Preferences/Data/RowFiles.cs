@@ -100,8 +100,8 @@ internal static class RowFiles
             }
             if (stream is GZipStream && total > MostUnpacked && total > MostTimes * source.Length)
                 throw new DataException(
-                    $"{file}: {source.Length} bytes unpack to more than {total}, which no file of rows does; "
-                        + "unpack it, and see what it is");
+                    $"{file}: {source.Length} bytes unpack to more than {total}, which is implausible for a data file; unpack it and check "
+                    + $"its content");
             yield return buffer.AsMemory(start, count - start);
         }
     }
@@ -111,8 +111,7 @@ internal static class RowFiles
         bytes.StartsWith((ReadOnlySpan<byte>)[0xFF, 0xFE]) || bytes.StartsWith((ReadOnlySpan<byte>)[0xFE, 0xFF])
             || bytes.Length > 1 && (bytes[0] == 0 || bytes[1] == 0)
         ? throw new DataException(
-            $"{file}: is not in UTF-8 but, by its first bytes, in UTF-16 or UTF-32, or no text at all: convert it, as 'iconv -f UTF-16 -t "
-            + $"UTF-8' does")
+            $"{file}: is not in UTF-8; it looks like UTF-16, UTF-32 or binary data: convert it, as 'iconv -f UTF-16 -t UTF-8' does")
         : bytes.StartsWith("\uFEFF"u8) ? 3 : 0;
 
     // GZipStream takes the end of the file for the end of the data. A whole stream ends with its size (modulo 2^32), or,

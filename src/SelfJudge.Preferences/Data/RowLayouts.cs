@@ -43,8 +43,8 @@ internal sealed class RowLayouts
         Revision == Revisions.First ? row : RowNormalizer.Normalize(row, _given?.Columns ?? [], note);
 
     /// <summary>What rows are to have, for messages.</summary>
-    public string Expected => _given is not null ? $"Rows are to have {string.Join(", ", _given.Columns.Select(c => $"\"{c}\""))}"
-        : $"Known are the layouts of {string.Join("; ", _pairs.Concat(_answers).Select(l => l.Name))}. "
+    public string Expected => _given is not null ? $"Rows must have {string.Join(", ", _given.Columns.Select(c => $"\"{c}\""))}"
+        : $"The known layouts are {string.Join("; ", _pairs.Concat(_answers).Select(l => l.Name))}. "
             + (_otherwise is null ? $"Name the columns of any other: {ColumnsOption}" : "Or give each row a \"prompt\"");
 
     /// <summary>The layout of a row.</summary>
@@ -60,7 +60,7 @@ internal sealed class RowLayouts
             : Find(_pairs, columns) ?? Judged(Find(_answers, columns), row) ?? _otherwise
             ?? throw (columns.Contains("chosen") ? RowValues.NoText("rejected")
                 : columns.Contains("rejected") ? RowValues.NoText("chosen")
-                : new KeyNotFoundException($"the row is of no known layout: {row.Describe()}. {Expected}"));
+                : new KeyNotFoundException($"the row has no known layout: {row.Describe()}. {Expected}"));
     }
 
     /// <summary>The keys that rows of these columns may be read by; any others may hold whatever they like.</summary>

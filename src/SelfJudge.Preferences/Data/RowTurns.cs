@@ -33,7 +33,7 @@ internal static class RowTurns
         if (turns.Count == prompt.Count + 1 && turns.SkipLast(1).SequenceEqual(prompt))
             turns = turns[^1..];
         return turns is [{ Role: Role.Assistant } answer] ? answer.Content
-            : throw new KeyNotFoundException($"\"{key}\" is to be one turn of the assistant");
+            : throw new KeyNotFoundException($"\"{key}\" must be one turn of the assistant");
     }
 
     public static List<Turn> Dialogue(JsonElement turns, string key) =>

@@ -48,7 +48,7 @@ internal static class RowValues
     public static string Describe(this JsonElement row)
     {
         if (row.ValueKind != JsonValueKind.Object)
-            return $"it is no object but {Article(row.ValueKind)}";
+            return $"it is not an object but {Article(row.ValueKind)}";
         var keys = row.EnumerateObject().Select(p => p.Name).Take(6).ToList();
         return keys.Count < 6 && row.EnumerateObject()
             .Where(p => p.Value.ValueKind == JsonValueKind.Array && p.Value.GetArrayLength() > 0

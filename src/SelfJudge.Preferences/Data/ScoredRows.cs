@@ -119,7 +119,7 @@ public static class ScoredRows
         for (var i = 0; i < ids.Length; i++)
         {
             if (value[i].ValueKind != JsonValueKind.Number || !value[i].TryGetInt32(out ids[i]) || ids[i] < 0)
-                throw bad($"\"{key}\" has {value[i].GetRawText()}, which is no token id");
+                throw bad($"\"{key}\" has {value[i].GetRawText()}, which is not a token id");
             if (ids[i] >= vocabulary)
                 throw bad($"\"{key}\" has the token {ids[i]}, which is not in the model's vocabulary of {vocabulary}");
         }

@@ -43,8 +43,8 @@ public abstract class TrainingData
             if (stage.Spec.Data != StepData.Prompts && Pairs.Count == 0
                 && (stage.Spec.Data == StepData.Pairs || stage.JudgePairs > 0 || Answers.Count == 0))
                 throw new DataException($"stage '{stage.Name}' learns from pairs, and the data has "
-                    + (Answers.Count > 0 ? "answers alone, which are compared with none"
-                        : "none but those held out: a tenth of the prompts is, and one at least, so give it more prompts"));
+                    + (Answers.Count > 0 ? "only single answers"
+                        : "only held-out pairs: a tenth of the prompts (at least one) is held out, so give it more prompts"));
             if (stage.Select == ModelSelection.HeldOut && HeldOutPairs.Count == 0)
                 throw new DataException($"stage '{stage.Name}' has select: held-out, and the data has no preference pairs to hold out: "
                     + "give it some, or leave select out");
@@ -53,9 +53,10 @@ public abstract class TrainingData
                 foreach (var template in recipe.TemplatesOf(stage).Select(JudgeTemplate.ByName))
                     if (PairsFor(template.Principle).Count == 0)
                         throw new DataException(
-                            $"stage '{stage.Name}': judge template '{template.Name}' judges by the principle {template.Principle}, of "
-                            + "which the data has no labels; "
-                            + (Principles.Count == 0 ? "it has labels of no principle" : $"it has those of {string.Join(", ", Principles)}")
+                            $"stage '{stage.Name}': judge template '{template.Name}' judges by the principle {template.Principle}, for "
+                            + $"which the data has no labels; "
+                            + (Principles.Count == 0 ? "it has no principle labels at "
+                                + "all" : $"it has those of {string.Join(", ", Principles)}")
                             + ": take a template without a principle, or other data");
         }
     }

@@ -15,8 +15,8 @@ internal static class UltraFeedback
     private static readonly string[] RationaleKeys = ["Rationale For Rating", "Rationale"];
 
     public static RowLayout Layout { get; } = new("UltraFeedback", ["instruction", "completions"],
-        "the completion of the highest mean rating against one drawn from those rated lower; and for each principle a pair that its "
-        + "ratings tell apart, for judge templates of that principle", record => Read(record, rejectsEquals: false))
+        "the best mean rating against a random lower one; also one pair for each principle whose ratings "
+        + "differ", record => Read(record, rejectsEquals: false))
     {
         Keys = ["response", "custom_system_prompt", "annotations", Rating, .. Principles, .. RationaleKeys],
     };

@@ -4,19 +4,18 @@ namespace SelfJudge.Preferences.Judging;
 
 /// <summary>
 /// What a judged pair is worth as a preference, by p, how probable the judge finds it that the chosen response is the better one.
-/// As it is every preference is certain, and counts as much as any other: the paper's. docs/method.md says why one would choose
+/// As it is every preference is certain, and counts as much as any other: the paper's. docs/explain/method.md says why one would choose
 /// otherwise.
 /// </summary>
 public sealed record MatchLabels
 {
-    [Setting("The loss takes the chosen response to be the better one with probability p, in place of certainty: a label_smoothing of "
-        + "1 − p for each pair.")]
+    [Setting("Use p as a soft label: each pair gets a label_smoothing of 1 − p.")]
     public bool Soft { get; init; }
 
-    [Setting("A pair weighs |2p − 1|: nothing where the judge is undecided.")]
+    [Setting("Weigh each pair by |2p − 1|, so that undecided pairs do not count.")]
     public bool Weighted { get; init; }
 
-    [Setting("A pair of which p is less is not learned from.", AtLeast = 0, LessThan = 1)]
+    [Setting("Skip pairs whose p is below this value.", AtLeast = 0, LessThan = 1)]
     public double Threshold { get; init; }
 
     /// <summary>Whether any of them is asked for.</summary>

@@ -25,20 +25,18 @@ public enum PriorUnit
 /// <summary>
 /// How the likelihood of two responses counts beside the judge in a match: the better one is decided by
 /// log(score1 / score2) + λ·(log π(y1|x) − log π(y2|x)). Best-of-N by the judge alone is λ = 0, the paper's;
-/// docs/method.md has the derivation. Likelihoods are the model's own, at temperature 1 and with nothing truncated.
+/// docs/explain/method.md has the derivation. Likelihoods are the model's own, at temperature 1 and with nothing truncated.
 /// </summary>
 public sealed record MatchPrior
 {
-    [Setting("λ: how many nats of the judge's log-odds one nat of likelihood is worth. 0: the judge decides alone, as in the paper.",
+    [Setting("The weight λ of log-likelihoods beside the judge's log-odds. With 0 the judge decides alone, as in the paper.",
         AtLeast = 0, AtMost = 1000)]
     public double Weight { get; init; }
 
-    [Setting("Whose likelihood: policy, of the model that sampled, as recorded then; reference, of the frozen model that the stage "
-        + "started from.")]
+    [Setting("Use the likelihood under the model that sampled, or under the frozen model that the stage started from.")]
     public PriorModel Of { get; init; } = PriorModel.Policy;
 
-    [Setting("sequence: the log-likelihood as it is, which favours short responses; token: its mean over tokens, for which λ is some ten "
-        + "times as large.")]
+    [Setting("Use the sum over tokens, which favours short responses, or the mean per token, which needs a λ about ten times as large.")]
     public PriorUnit Per { get; init; } = PriorUnit.Sequence;
 
     /// <summary>Whether it says anything.</summary>

@@ -33,35 +33,33 @@ public enum GrpoLossType
 /// paper's.</summary>
 public sealed record GrpoOptions
 {
-    [Setting("Which pairs of a prompt's samples are judged. all-pairs: each against each. circular: each against the next. bracket: the "
-        + "matches of a knock-out.")]
+    [Setting("Which pairs of a prompt's samples are judged: all pairs, each against the next, or a knock-out bracket.")]
     public ComparisonStrategy ComparisonStrategy { get; init; } = ComparisonStrategy.AllPairs;
 
-    [Setting("What an advantage, the reward less the mean of its prompt's, is divided by: the deviation of its prompt's rewards (group), "
-        + "of all of the step (batch), or nothing (none).")]
+    [Setting("Divide advantages by the standard deviation of the prompt's rewards (group), by that of the step's rewards (batch), or by "
+        + "nothing.")]
     public RewardScale ScaleRewards { get; init; } = RewardScale.Group;
 
-    [Setting("The mean that a sample's reward is compared with leaves out its own, as RLOO has it.")]
+    [Setting("Leave a sample's own reward out of its baseline, as in RLOO.")]
     public bool LeaveOneOut { get; init; }
 
-    [Setting("How much the divergence from the reference costs, per nat and token. With 0 there is no reference.", AtLeast = 0,
+    [Setting("The weight of the KL penalty per token. With 0 no reference is needed.", AtLeast = 0,
         AtMost = 1000)]
     public double Beta { get; init; } = 0.04;
 
-    [Setting("How far the probability ratio counts.", MoreThan = 0, AtMost = 1000)]
+    [Setting("The clip range of the probability ratio.", MoreThan = 0, AtMost = 1000)]
     public double Epsilon { get; init; } = 0.2;
 
-    [Setting("How far it counts above 1; as far as below where null.", MoreThan = 0, AtMost = 1000)]
+    [Setting("The clip range above 1. The default is epsilon.", MoreThan = 0, AtMost = 1000)]
     public double? EpsilonHigh { get; init; }
 
-    [Setting("What a token weighs: as much as any other (dapo), less in a longer response, so that responses weigh alike (grpo), or so "
-        + "that a response weighs by its length (dr-grpo).")]
+    [Setting("dapo weighs all tokens equally, grpo weighs all responses equally, and dr-grpo weighs a response by its length.")]
     public GrpoLossType LossType { get; init; } = GrpoLossType.Dapo;
 
-    [Setting("The updates among which the samples of a step are shared.", AtLeast = 1, AtMost = 65_536)]
+    [Setting("Split a step's samples into this many updates.", AtLeast = 1, AtMost = 65_536)]
     public int StepsPerGeneration { get; init; } = 1;
 
-    [Setting("How often the samples of a step are gone through.", AtLeast = 1, AtMost = 1000)]
+    [Setting("Passes over a step's samples.", AtLeast = 1, AtMost = 1000)]
     public int NumIterations { get; init; } = 1;
 
     /// <summary>Updates by the samples of one step.</summary>

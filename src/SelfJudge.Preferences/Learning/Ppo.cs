@@ -6,34 +6,34 @@ namespace SelfJudge.Preferences.Learning;
 /// where it names them, else those of TRL.</summary>
 public sealed record PpoOptions
 {
-    [Setting("The paper's initial coefficient of the KL penalty.", AtLeast = 0, AtMost = 1000)]
+    [Setting("The initial coefficient of the KL penalty.", AtLeast = 0, AtMost = 1000)]
     public double InitialKl { get; init; } = 0.2;
 
     [Setting("The KL divergence per response, in nats, that the adaptive controller aims at.", MoreThan = 0, AtMost = 1_000_000)]
     public double TargetKl { get; init; } = 6.0;
 
-    [Setting("Samples over which the controller corrects.", AtLeast = 1, AtMost = 1_000_000_000)]
+    [Setting("The controller's horizon, in samples.", AtLeast = 1, AtMost = 1_000_000_000)]
     public double KlHorizon { get; init; } = 10_000;
 
-    [Setting("γ of the returns.", AtLeast = 0, AtMost = 1)]
+    [Setting("The discount γ of the returns.", AtLeast = 0, AtMost = 1)]
     public double Discount { get; init; } = 1.0;
 
     [Setting("λ of generalized advantage estimation.", AtLeast = 0, AtMost = 1)]
     public double Lambda { get; init; } = 0.95;
 
-    [Setting("How far the probability ratio counts.", MoreThan = 0, AtMost = 1000)]
+    [Setting("The clip range of the probability ratio.", MoreThan = 0, AtMost = 1000)]
     public double ClipRange { get; init; } = 0.2;
 
-    [Setting("How far a value moves from what it was when the response was sampled.", MoreThan = 0, AtMost = 1_000_000)]
+    [Setting("The clip range of a value, around its value at sampling time.", MoreThan = 0, AtMost = 1_000_000)]
     public double ValueClipRange { get; init; } = 0.2;
 
-    [Setting("What the value loss weighs beside the policy's.", AtLeast = 0, AtMost = 1_000_000)]
+    [Setting("The weight of the value loss.", AtLeast = 0, AtMost = 1_000_000)]
     public double ValueCoefficient { get; init; } = 0.1;
 
     [Setting("Responses per optimizer update.", AtLeast = 1)]
     public int MiniBatch { get; init; } = 32;
 
-    [Setting("How often the responses of a step are gone through.", AtLeast = 1, AtMost = 1000)]
+    [Setting("Passes over a step's responses.", AtLeast = 1, AtMost = 1000)]
     public int InnerEpochs { get; init; } = 1;
 }
 

@@ -8,17 +8,16 @@ namespace SelfJudge.Preferences.Losses;
 /// (TRL's IPO divides so, the authors of DPO do not) or the loss is made of means.
 /// </summary>
 public sealed record PreferenceLoss(
-    [property: Setting("Which loss: DPO's sigmoid (with label_smoothing conservative DPO), SLiC's hinge, IPO's square, robust DPO, "
-        + "SimPO or ORPO without a reference, KTO, for which the chosen response is desirable and the rejected one is not, or distilled, "
-        + "by which the policy's preference matches the judge's. With ipo, set per_token: true in new recipes: TRL's ipo takes means over "
-        + "tokens, and its beta means something else with sums.")]
+    [property: Setting("The loss. sigmoid is DPO, hinge is SLiC, and robust is robust DPO. simpo and orpo need no reference. kto treats "
+        + "chosen responses as desirable and rejected ones as undesirable. distilled matches the policy's preference to the judge's. With "
+        + "ipo, set per_token: true to give beta the meaning that it has in TRL.")]
     PreferenceLossKind Kind,
-    [property: Setting("How strongly the policy is held to the reference. In simpo it is the scale of the reward, in orpo the "
-        + "weight of the odds ratio.",
+    [property: Setting("How strongly the policy is tied to the reference. In simpo it scales the reward, and in orpo it weighs the odds "
+        + "ratio.",
         AtLeast = 1e-6, AtMost = 1000)]
     double Beta = 0.1,
-    [property: Setting("Whether log-probabilities count as means over a response's tokens instead of sums. In sigmoid, hinge, ipo, "
-        + "robust and distilled; simpo and orpo are made of means.")]
+    [property: Setting("Average log-probabilities over a response's tokens instead of summing them. It applies to sigmoid, hinge, ipo, "
+        + "robust and distilled; simpo and orpo always average.")]
     bool PerToken = false)
 {
     /// <summary>DPO with the paper's β.</summary>
@@ -27,21 +26,21 @@ public sealed record PreferenceLoss(
     {
     }
 
-    [Setting("The probability with which a label is wrong; 0 where null. In sigmoid (conservative DPO), robust and distilled.",
+    [Setting("The probability that a label is wrong, 0 by default. It applies to sigmoid (conservative DPO), robust and distilled.",
         AtLeast = 0, LessThan = 0.5)]
     public double? LabelSmoothing { get; init; }
 
-    [Setting("The margin between the rewards that simpo aims at; 0.5 where null.", AtLeast = 0, AtMost = 1000)]
+    [Setting("The target reward margin of simpo, 0.5 by default.", AtLeast = 0, AtMost = 1000)]
     public double? Gamma { get; init; }
 
-    [Setting("How much the negative log-likelihood of the chosen response, per token, weighs beside the loss; 0 where null. "
-        + "It keeps the chosen response likely. In every kind but orpo, which has it with a weight of 1.", AtLeast = 0, AtMost = 1000)]
+    [Setting("The weight of the chosen response's negative log-likelihood per token, 0 by default. It keeps that response likely. In orpo "
+        + "it is fixed at 1.", AtLeast = 0, AtMost = 1000)]
     public double? NllWeight { get; init; }
 
-    [Setting("The weight of chosen responses in kto; 1 where null.", AtLeast = 0, AtMost = 1000)]
+    [Setting("The weight of chosen responses in kto, 1 by default.", AtLeast = 0, AtMost = 1000)]
     public double? DesirableWeight { get; init; }
 
-    [Setting("The weight of rejected responses in kto; 1 where null.", AtLeast = 0, AtMost = 1000)]
+    [Setting("The weight of rejected responses in kto, 1 by default.", AtLeast = 0, AtMost = 1000)]
     public double? UndesirableWeight { get; init; }
 
     /// <summary>Whether it compares with a reference model. Where it does not, none is computed and none is kept.</summary>

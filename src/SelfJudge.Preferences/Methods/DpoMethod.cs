@@ -5,7 +5,7 @@ internal static class DpoMethod
     public static MethodSpec Spec { get; } = new()
     {
         Method = StageMethod.Dpo,
-        Description = "a preference loss on the static pairs: offline",
+        Description = "an offline preference loss on the data's pairs",
         Data = StepData.Pairs,
         Loss = MethodLoss.Preference,
         Keys = ["prompts", "loss"],

@@ -10,7 +10,7 @@ internal static class GrpoMethod
     public static MethodSpec Spec { get; } = new()
     {
         Method = StageMethod.Grpo,
-        Description = "group relative policy optimization: on-policy, by each sample's share of wins against the others of its prompt",
+        Description = "on-policy group relative policy optimization, which rewards a sample by its share of wins within its prompt",
         Data = StepData.Prompts,
         Samples = SampleSource.Policy,
         Feedback = SampleFeedback.WinShare,

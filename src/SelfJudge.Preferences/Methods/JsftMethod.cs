@@ -6,7 +6,7 @@ internal static class JsftMethod
     public static MethodSpec Spec { get; } = new()
     {
         Method = StageMethod.Jsft,
-        Description = "judge-augmented supervised fine-tuning: on chosen responses, and on judgments of pairs in both orders",
+        Description = "judge-augmented supervised fine-tuning on the chosen responses and on judgments of pairs in both orders",
         Data = StepData.Examples,
         Loss = MethodLoss.CrossEntropy,
         Keys =

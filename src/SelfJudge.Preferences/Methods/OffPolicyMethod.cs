@@ -8,7 +8,7 @@ internal static class OffPolicyMethod
     public static MethodSpec Spec { get; } = new()
     {
         Method = StageMethod.OffPolicy,
-        Description = "a preference loss on samples of the initial policy, judged in a bracket, without refresh",
+        Description = "a preference loss on samples of the initial policy, judged in a bracket",
         Data = StepData.Prompts,
         Samples = SampleSource.InitialPolicy,
         Feedback = SampleFeedback.Bracket,

@@ -6,7 +6,7 @@ internal static class PpoMethod
     public static MethodSpec Spec { get; } = new()
     {
         Method = StageMethod.Ppo,
-        Description = "proximal policy optimization: on-policy, with a value head and a penalty on the divergence from the initial policy",
+        Description = "on-policy proximal policy optimization, with a value head and a KL penalty",
         Data = StepData.Prompts,
         Samples = SampleSource.Policy,
         Feedback = SampleFeedback.Reward,

@@ -6,7 +6,7 @@ internal static class RaftMethod
     public static MethodSpec Spec { get; } = new()
     {
         Method = StageMethod.Raft,
-        Description = "reward-ranked fine-tuning: on the best rewarded of several samples of the initial policy",
+        Description = "reward-ranked fine-tuning on the best of several samples of the initial policy",
         Data = StepData.Prompts,
         Samples = SampleSource.InitialPolicy,
         Feedback = SampleFeedback.Reward,

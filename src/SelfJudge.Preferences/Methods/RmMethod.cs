@@ -5,7 +5,7 @@ internal static class RmMethod
     public static MethodSpec Spec { get; } = new()
     {
         Method = StageMethod.Rm,
-        Description = "a reward model: a scalar head, trained by the Bradley-Terry loss on the static pairs",
+        Description = "a reward model, whose scalar head learns the data's pairs by the Bradley-Terry loss",
         Data = StepData.Pairs,
         Loss = MethodLoss.BradleyTerry,
         Head = MethodHead.Reward,

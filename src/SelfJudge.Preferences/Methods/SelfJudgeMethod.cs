@@ -8,7 +8,7 @@ internal static class SelfJudgeMethod
     public static MethodSpec Spec { get; } = new()
     {
         Method = StageMethod.SelfJudge,
-        Description = "self-training by on-policy judgment: a preference loss on the policy's own samples, judged in a bracket",
+        Description = "a preference loss on samples of the current policy, judged in a bracket",
         Data = StepData.Prompts,
         Samples = SampleSource.Policy,
         Feedback = SampleFeedback.Bracket,

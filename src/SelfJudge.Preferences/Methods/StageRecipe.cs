@@ -9,7 +9,7 @@ namespace SelfJudge.Preferences.Methods;
 /// <summary>One stage of training.</summary>
 public sealed record StageRecipe
 {
-    [Setting("What tables, reports and later stages call it.", IsRequired = true)]
+    [Setting("The stage's name in tables, reports and later stages.", IsRequired = true)]
     public string Name { get; init; } = "";
 
     [Setting("What the stage does.", IsRequired = true)]
@@ -18,21 +18,21 @@ public sealed record StageRecipe
     /// <summary>What its method is.</summary>
     public MethodSpec Spec => StageMethods.Of(Method);
 
-    [Setting("The stage whose model it starts from; the run's model where null. It stays frozen as reference, and as judge where no other "
-        + "is named.")]
+    [Setting("The stage whose model this one starts from; by default the run's model. A frozen copy is the reference and the default "
+        + "judge.")]
     public string? From { get; init; }
 
     [Setting("Optimizer steps.", AtLeast = 0)]
     public int Steps { get; init; }
 
-    [Setting("Passes over the stage's examples, in place of steps, which follows from it once the data is read.", AtLeast = 0,
+    [Setting("Passes over the stage's examples, instead of steps.", AtLeast = 0,
         AtMost = 1_000_000)]
     public double Epochs { get; init; }
 
-    [Setting("The peak of the learning rate.", MoreThan = 0, AtMost = 10, IsRequired = true)]
+    [Setting("The peak learning rate.", MoreThan = 0, AtMost = 10, IsRequired = true)]
     public double LearningRate { get; init; }
 
-    [Setting("How the learning rate goes on from its peak.")]
+    [Setting("The learning rate's schedule after warmup.")]
     public DecayShape Schedule { get; init; } = DecayShape.Constant;
 
     [Setting("Share of the steps in which the learning rate rises to its peak.", AtLeast = 0, AtMost = 1)]
@@ -41,7 +41,7 @@ public sealed record StageRecipe
     [Setting("AdamW and its batches.")]
     public OptimizerRecipe Optimizer { get; init; } = new();
 
-    [Setting("Trains an adapter of this shape; all weights where null.")]
+    [Setting("Train a LoRA adapter of this shape. Without it, all weights are trained.")]
     public AdapterRecipe? Adapter { get; init; }
 
     [Setting("Chosen responses per step; in rest, gathered responses.", AtLeast = 0, AtMost = 1_048_576)]
@@ -50,10 +50,10 @@ public sealed record StageRecipe
     [Setting("Pairs judged per step, each in both orders.", AtLeast = 0, AtMost = 1_048_576)]
     public int JudgePairs { get; init; }
 
-    [Setting("The answer goes on after the judge token with a rationale (Table 18), where the data has one.")]
+    [Setting("Also learn a rationale after the judge token, if the data has one (Table 18).")]
     public bool Rationale { get; init; }
 
-    [Setting("What weighs how much in the loss.")]
+    [Setting("The weights of the parts of the loss.")]
     public PartWeights LossWeights { get; init; } = new() { PerToken = true };
 
     [Setting("Prompts per step; in dpo and rm, pairs.", AtLeast = 1, AtMost = 65_536)]
@@ -62,41 +62,40 @@ public sealed record StageRecipe
     [Setting("Completions per prompt (the paper's K).", AtLeast = 1, AtMost = 1024)]
     public int Samples { get; init; } = 2;
 
-    [Setting("Which pairs of a prompt's bracket become triplets. final: its last match, the paper's choice. all-matches: every one. "
-        + "champion-against-losers: the champion against everyone it beat. first-loser: the champion against one of those who lost in the "
-        + "first round, drawn at random. all-first-losers: the champion against each of those. Pairs that the bracket did not put together "
-        + "are judged too, and make no triplet where the champion is not preferred.")]
+    [Setting("Which pairs of a bracket are learned. final: the last match, as in the paper. all-matches: every match. "
+        + "champion-against-losers: the champion against each sample it beat. first-loser: the champion against a random first-round "
+        + "loser. all-first-losers: the champion against each of them. Pairs that never met are judged too, and are dropped unless the "
+        + "champion wins.")]
     public TripletPattern Triplets { get; init; } = TripletPattern.Final;
 
-    [Setting("What the likelihood of samples counts beside the judge in a match, or beside their rewards.")]
+    [Setting("Adds the likelihood of samples to the judge's verdicts or to rewards.")]
     public MatchPrior Prior { get; init; } = new();
 
-    [Setting("What a judged pair is worth as a preference, by how sure the judge is of it.")]
+    [Setting("Uses the judge's confidence p in a preference.")]
     public MatchLabels Labels { get; init; } = new();
 
     [Setting("The loss over a preference pair.")]
     public PreferenceLoss Loss { get; init; } = new();
 
-    [Setting("Who judges. Null: the model that the stage started from, frozen (the paper's choice). policy: the policy as it is (Table "
-        + "9). oracle: the built-in world's. start: the model that the run starts from. Else an earlier stage, one of the recipe's "
-        + "judge.endpoints, or a model folder by its path, such as ./judge.")]
+    [Setting("The judge. The default is the frozen model that the stage started from, as in the paper. Other values: policy (Table 9), "
+        + "oracle, start (the run's initial model), an earlier stage, a name from judge.endpoints, or a model path such as ./judge.")]
     public string? Judge { get; init; }
 
-    [Setting("Judge templates in place of the run's own: to be learned, or to judge by. Null: those of the stage it starts from.")]
+    [Setting("The judge templates that this stage learns or judges with. The default is those of the stage it starts from, or the run's.")]
     public IReadOnlyList<string>? JudgeTemplates { get; init; }
 
-    [Setting("What rewards a response: an earlier stage, start, or a model folder by its path. A reward model scores it; any other model "
-        + "judges it against a blank one, and the likelihood of its judge token is the reward (Table 3).")]
+    [Setting("The source of rewards: an earlier stage, start, or a model path. A reward model scores the response. Any other model judges "
+        + "it against a blank response, and the judge token's likelihood is the reward (Table 3).")]
     public string? Reward { get; init; }
 
-    [Setting("The temperature β of the acceptance, on the scale of the judge's log-odds.", AtLeast = 1e-6, AtMost = 1000)]
+    [Setting("The acceptance temperature β, on the scale of the judge's log-odds.", AtLeast = 1e-6, AtMost = 1000)]
     public double AcceptanceBeta { get; init; } = 0.1;
 
     [Setting("Steps that only gather samples, before those that learn.", AtLeast = 0)]
     public int GrowSteps { get; init; }
 
-    [Setting("The reward quantiles of the Improve steps, which share the steps after grow_steps in proportion to what is above each: with "
-        + "Σ (1 − q)·samples / policy_examples of them, each is one epoch.", AtLeast = 0, LessThan = 1)]
+    [Setting("The reward quantiles q of the Improve phases. They share the steps after grow_steps by the number of samples above each. "
+        + "With Σ (1 − q)·samples / policy_examples such steps, each phase is one epoch.", AtLeast = 0, LessThan = 1)]
     public IReadOnlyList<double> Thresholds { get; init; } = [0.7, 0.8, 0.9];
 
     [Setting("The constants of PPO.")]
@@ -105,25 +104,23 @@ public sealed record StageRecipe
     [Setting("The constants of GRPO, and how its samples are compared.")]
     public GrpoOptions Grpo { get; init; } = new();
 
-    [Setting("The trainer refuses samples of a policy more steps old than this.", AtLeast = 0)]
+    [Setting("The trainer refuses samples from a policy that is more than this many steps old.", AtLeast = 0)]
     public int MaxStaleness { get; init; }
 
-    [Setting("The stage ends where its own figures say that its judge begins to mislead it, and leaves the model as it then is: over ten "
-        + "steps the judge's two orders agree on fewer than half of the pairs, or over twenty the reference holds what is chosen for less "
-        + "likely than what is rejected.")]
+    [Setting("End the stage when the judge begins to mislead the policy. The alarm fires when swap consistency is below 0.5 over ten "
+        + "steps, or when the reference finds chosen responses less likely than rejected ones over twenty.")]
     public bool StopOnAlarm { get; init; }
 
-    [Setting("Which step's model the stage leaves. last: that of its last step. health: that of the step at which its own figures say that "
-        + "its judge begins to mislead it (see stop_on_alarm), or of the last where they never do; for self-judge only. held-out: that "
-        + "of the step with the best held_out/score (see measure_every), the last step included.")]
+    [Setting("Which step's model the stage keeps. last: the last step. health: the step of the alarm, or the last if none fires "
+        + "(self-judge only). held-out: the step with the best held_out/score, the last step included.")]
     public ModelSelection Select { get; init; }
 
     [Setting("Steps from one checkpoint to the next.", AtLeast = 1)]
     public int CheckpointEvery { get; init; } = 1;
 
-    [Setting("Steps between measurements of held_out/score on held-out pairs; 0 makes none. For jsft and rm it is the judge's accuracy, "
-        + "for sft the log-probability per token of the chosen answers, and for other methods the share of pairs whose chosen answer has "
-        + "gained more log-probability than the rejected one.", AtLeast = 0)]
+    [Setting("Steps between measurements of held_out/score; 0 turns them off. The score is judge accuracy for jsft and rm, and the chosen "
+        + "answers' log-probability per token for sft. For other methods it is the share of pairs whose chosen answer gained more "
+        + "log-probability than the rejected one.", AtLeast = 0)]
     public int MeasureEvery { get; init; }
 
     /// <summary>Whether its loss compares with the model that it started from.</summary>
@@ -135,7 +132,7 @@ public sealed record StageRecipe
         _ => false,
     };
 
-    [Setting("Whether the evaluation samples this stage's model. Off for stages that only show a judge.")]
+    [Setting("Include this stage's model in the evaluation. Turn it off for a stage that only trains a judge.")]
     public bool Evaluate { get; init; } = true;
 
     /// <summary>Whether the evaluation has its model answer.</summary>
@@ -158,32 +155,32 @@ public enum ModelSelection
 /// <summary>AdamW.</summary>
 public sealed record OptimizerRecipe
 {
-    [Setting("Decay of the gradient's mean.", AtLeast = 0, LessThan = 1)]
+    [Setting("The decay of the first moment.", AtLeast = 0, LessThan = 1)]
     public double Beta1 { get; init; } = 0.9;
 
-    [Setting("Decay of the gradient's square.", AtLeast = 0, LessThan = 1)]
+    [Setting("The decay of the second moment.", AtLeast = 0, LessThan = 1)]
     public double Beta2 { get; init; } = 0.999;
 
     [Setting("Decoupled weight decay.", AtLeast = 0, AtMost = 100)]
     public double WeightDecay { get; init; }
 
-    [Setting("The gradient is scaled down to this norm; 0 leaves it as it is.", AtLeast = 0, AtMost = 1_000_000)]
+    [Setting("Clip the gradient to this norm; 0 turns clipping off.", AtLeast = 0, AtMost = 1_000_000)]
     public double ClipNorm { get; init; } = 1.0;
 
     [Setting("Packed tokens that pass through the model at once; larger steps accumulate gradients.", AtLeast = 1, AtMost = 100_000_000)]
     public int MaxTokensPerBatch { get; init; } = 4096;
 
-    [Setting("Parts that a step's pairs are divided into, whose gradients as many model hosts of a cluster compute as there are, or parts. "
-        + "The hosts change nothing of the result, another number of parts its last digits. Goes with an adapter.",
+    [Setting("Split a step's pairs into this many parts, so that up to this many model hosts compute gradients. It needs an adapter. The "
+        + "number of parts changes the last digits of results; the number of hosts does not.",
         AtLeast = 1, AtMost = 4096)]
     public int Shards { get; init; } = 1;
 
-    [Setting("Keep only what enters each layer and compute the rest again in the backward pass: the same gradients, a fraction of the "
-        + "memory for activations, a third more time.")]
+    [Setting("Recompute activations in the backward pass. Gradients stay the same, activations take far less memory, and a step takes a "
+        + "third longer.")]
     public bool GradientCheckpointing { get; init; }
 
-    [Setting("In cross-entropy and preference losses, tokens that several sequences of a batch begin with (a system message, the prompt "
-        + "of a pair) pass through the model once. It is faster, and the gradient differs only by rounding.")]
+    [Setting("Compute a prefix that several sequences share only once, in cross-entropy and preference losses. It is faster and changes "
+        + "gradients only by rounding.")]
     public bool SharePrefixes { get; init; }
 }
 
@@ -193,10 +190,10 @@ public sealed record AdapterRecipe
     [Setting("The rank.", AtLeast = 1, AtMost = 65_536)]
     public int R { get; init; } = 8;
 
-    [Setting("The adapter counts alpha/r times.", MoreThan = 0, AtMost = 1_000_000)]
+    [Setting("The adapter is scaled by alpha / r.", MoreThan = 0, AtMost = 1_000_000)]
     public float Alpha { get; init; } = 16;
 
-    [Setting("The projections that it is on, in PEFT's words: names such as q_proj or self_attn.q_proj, all-linear for all seven, or a "
-        + "regular expression of whole module names.")]
+    [Setting("The projections to adapt, as in PEFT: names such as q_proj or self_attn.q_proj, all-linear, or a regular expression over "
+        + "whole module names.")]
     public IReadOnlyList<string> Targets { get; init; } = ["q_proj", "v_proj"];
 }

@@ -6,16 +6,16 @@ namespace SelfJudge.Preferences.Recipes;
 /// where a number is a place in a list, from 0.</summary>
 public sealed record ColumnPaths
 {
-    [Setting("The column of the prompt: a text, or a list of turns. Left out where both responses are whole dialogues.")]
+    [Setting("The column of the prompt, a text or a list of turns. Omit it if both responses are whole dialogues.")]
     public string? Prompt { get; init; }
 
-    [Setting("The column of the chosen response, with dots into what it holds: answers.0.text.", IsRequired = true)]
+    [Setting("The column of the chosen response. Dots select nested values: answers.0.text.", IsRequired = true)]
     public string Chosen { get; init; } = "";
 
-    [Setting("The column of the rejected response. Left out where the data has answers alone.")]
+    [Setting("The column of the rejected response. Omit it for data with single answers.")]
     public string? Rejected { get; init; }
 
-    [Setting("The column of a system message, where there is one.")]
+    [Setting("The column of the system message.")]
     public string? System { get; init; }
 
     /// <summary>Reads them as an option has them: <c>prompt=question,chosen=answers.0,rejected=answers.1</c>.</summary>

@@ -21,22 +21,21 @@ public sealed record EvaluationRecipe
 
     internal const string Sft = "SFT";
 
-    [Setting("What win rates are against: a stage, or start for the model that the run starts from. Where null, the stage SFT, and on "
-        + "files without one start.")]
+    [Setting("The opponent in win rates: a stage, or start (the run's initial model). The default is the stage SFT, or start on file data "
+        + "without that stage.")]
     public string? Baseline { get; init; }
 
-    [Setting("Who compares: oracle, for the built-in world's; a stage's name; start, for the model that the run starts from; the name of "
-        + "one of judge.endpoints; the path of a model folder, such as ./judge. Where null, the oracle in the built-in world, and "
-        + "elsewhere the first jsft stage or, without one, the model that the run starts from.")]
+    [Setting("The judge: oracle, a stage, start, a name from judge.endpoints, or a model path such as ./judge. The default is the oracle "
+        + "in the built-in world, otherwise the first jsft stage, otherwise start.")]
     public string? Judge { get; init; }
 
-    [Setting("What a pair of answers counts as on which the judge's two orders disagree: a tie, or the mean over both orders decides.")]
+    [Setting("How to count a pair when the judge's two orders disagree: as a tie, or by the mean over both orders.")]
     public InconsistentPairs Inconsistent { get; init; } = InconsistentPairs.Tie;
 
-    [Setting("Which held-out prompts: settings are chosen on those of validation, results stand on those of test.")]
+    [Setting("The held-out prompts to use. Choose settings on validation and report results on test.")]
     public HeldOutSplit Split { get; init; } = HeldOutSplit.Test;
 
-    [Setting("How many of them, at most; 0 for all. Null: all of the built-in world's, 100 of files.", AtLeast = 0)]
+    [Setting("The most prompts to use; 0 means all. The default is all of the built-in world's, or 100 from files.", AtLeast = 0)]
     public int? Prompts { get; init; }
 
     [Setting("Stages, or start, whose models also answer by self-rejection: a tournament of their own samples.")]
@@ -45,7 +44,6 @@ public sealed record EvaluationRecipe
     [Setting("The numbers of samples in those tournaments.", AtLeast = 1, AtMost = 1024)]
     public IReadOnlyList<int> RejectionSamples { get; init; } = [4, 16];
 
-    [Setting("What the likelihood of two samples counts beside the judge in a match of those tournaments; the reference of a stage is the "
-        + "model that it started from.")]
+    [Setting("Adds the likelihood of samples to the judge's verdicts in those tournaments.")]
     public MatchPrior Prior { get; init; } = new();
 }

@@ -17,7 +17,7 @@ internal static class FolderName
             or UnicodeCategory.ParagraphSeparator) ? "a name becomes a folder: leave out characters that cannot be seen"
         : name.Trim() != name || name.StartsWith('.') || name.EndsWith('.')
             ? "a name becomes a folder: it cannot begin or end with a dot or a blank"
-        : name.EnumerateRunes().Contains(Rune.ReplacementChar) ? "a name becomes a folder: it has characters that are none"
+        : name.EnumerateRunes().Contains(Rune.ReplacementChar) ? "a name becomes a folder: it has invalid Unicode characters"
         : Encoding.UTF8.GetByteCount(name) > MaxBytes ? $"a name becomes a folder: it has more than {MaxBytes} bytes"
         : null;
 }

@@ -7,32 +7,32 @@ namespace SelfJudge.Preferences.Recipes;
 /// <summary>How pairs are judged.</summary>
 public sealed record JudgeRecipe
 {
-    [Setting("Judge templates by name; several vote.")]
+    [Setting("The names or files of judge templates; several vote.")]
     public IReadOnlyList<string> Templates { get; init; } = ["world"];
 
     /// <summary>The pairs of files that are judged where <see cref="HeldOutPairs"/> does not say.</summary>
     public const int HeldOutPairsOfFiles = 500;
 
-    [Setting("At a stage's end its model is measured as a judge on so many held-out pairs, at most. Null: on all of the built-in world's, "
-        + "on 500 of files.", AtLeast = 1)]
+    [Setting("The most held-out pairs on which a stage's model is measured as a judge. The default is all of the built-in world's, or 500 "
+        + "from files.", AtLeast = 1)]
     public int? HeldOutPairs { get; init; }
 
-    [Setting("In off-policy, self-judge and rso a comparison whose two orders of presentation disagree makes no preference. Where false, "
-        + "the mean over both orders decides it (section 3.1).")]
+    [Setting("In off-policy, self-judge and rso, skip a pair when the judge's two orders disagree. Otherwise their mean decides (section "
+        + "3.1).")]
     public bool RequireAgreement { get; init; }
 
-    [Setting("Before a stage that samples, its judge or reward model is measured on so many held-out pairs, at most, where the data holds "
-        + "any out; 0 does not measure. What looks like chance is warned of.", AtLeast = 0, AtMost = 1_000_000)]
+    [Setting("The most held-out pairs on which the judge or reward model is checked before a stage that samples; 0 skips the check. A "
+        + "judge at chance level causes a warning.", AtLeast = 0, AtMost = 1_000_000)]
     public int GatePairs { get; init; } = 200;
 
-    [Setting("The swap consistency that it needs: the share of judgments whose two orders agree, of which one half is chance.", AtLeast = 0,
+    [Setting("The swap consistency that the check requires; 0.5 is chance.", AtLeast = 0,
         AtMost = 1)]
     public double GateSwapConsistency { get; init; } = 0.6;
 
-    [Setting("Whether a judge that looks like chance, or is below gate_swap_consistency, stops the run instead.")]
+    [Setting("Stop the run when the judge fails the check, instead of warning.")]
     public bool Gate { get; init; }
 
-    [Setting("Judges that are no models of ours, for stages and the evaluation to name.")]
+    [Setting("External chat models that stages and the evaluation can name as their judge.")]
     public IReadOnlyList<JudgeEndpoint> Endpoints { get; init; } = [];
 
     /// <summary>The endpoint of a name; null where a judge so named is something else.</summary>
@@ -42,22 +42,22 @@ public sealed record JudgeRecipe
 /// <summary>A chat model behind an OpenAI-compatible address as a judge, as OAIF has it (Guo et al. 2024).</summary>
 public sealed partial record JudgeEndpoint
 {
-    [Setting("What a judge key calls it.", IsRequired = true)]
+    [Setting("The name by which judge keys refer to it.", IsRequired = true)]
     public string Name { get; init; } = "";
 
-    [Setting("Up to where /chat/completions follows, such as https://HOST/v1.", IsRequired = true)]
+    [Setting("The address without /chat/completions, such as https://HOST/v1.", IsRequired = true)]
     public string Address { get; init; } = "";
 
-    [Setting("As the server names it.", IsRequired = true)]
+    [Setting("The model's name on the server.", IsRequired = true)]
     public string Model { get; init; } = "";
 
-    [Setting("The environment variable of the silos that holds the key; null where none is asked for. The key itself stands nowhere.")]
+    [Setting("The silo's environment variable that holds the API key, if one is needed.")]
     public string? KeyEnv { get; init; }
 
-    [Setting("Judge templates that it is asked by; several vote.")]
+    [Setting("The judge templates to ask it with; several vote.")]
     public IReadOnlyList<string> Templates { get; init; } = [JudgeTemplate.UltraFeedback.Name];
 
-    [Setting("Requests that are under way at once, at most, for each silo.", AtLeast = 1, AtMost = 1024)]
+    [Setting("The most concurrent requests from each silo.", AtLeast = 1, AtMost = 1024)]
     public int Requests { get; init; } = 8;
 
     /// <summary>What is wrong with it; null where nothing is.</summary>
@@ -72,11 +72,12 @@ public sealed partial record JudgeEndpoint
         !Uri.TryCreate(Address, UriKind.Absolute, out var address) || address.Scheme is not ("http" or "https") || address.Host.Length == 0
             ? "write the address as https://HOST/v1"
         : address.UserInfo.Length > 0 || Address.AsSpan().IndexOfAny('?', '#') >= 0
-            ? "leave name, password and whatever follows ? or # out of the address; a key goes into an environment variable, which is named"
+            ? "remove the user name, the password and anything after ? or # from the address; put the key in an environment variable and "
+                + "name that"
         : KeyEnv is not null && !VariableName().IsMatch(KeyEnv)
-            ? "the environment variable that holds the key has no such name; write its name, never the key itself"
+            ? "this is not a valid name of an environment variable; write the variable's name, never the key itself"
         : KeyEnv is not null && address.Scheme == "http" && !address.IsLoopback
-            ? $"the key would go to {address.Host} in clear; write the address as https://HOST/v1"
+            ? $"the key would go to {address.Host} unencrypted; write the address as https://HOST/v1"
         : null;
 
     [GeneratedRegex("^[A-Za-z_][A-Za-z0-9_]*$", RegexOptions.CultureInvariant)]

@@ -46,7 +46,7 @@ public static class LoraTargets
                     throw new ArgumentException(
                         $"'{target}' names {module} of some layers only, and an adapter is on all of them; known are {Known}");
             }
-        return named.Count > 0 ? named : throw new ArgumentException($"'{target}' is no module of the model; known are {Known}");
+        return named.Count > 0 ? named : throw new ArgumentException($"'{target}' is not a module of the model; known are {Known}");
     }
 
     // A path names one module of one layer; anything else is a pattern.

@@ -8,17 +8,17 @@ namespace SelfJudge.Preferences.Recipes;
 /// a property here, in snake_case.</summary>
 public sealed record Recipe
 {
-    [Setting("What tables and reports call the run, and what its folder is named after.")]
+    [Setting("The run's name in tables, in reports and in its default folder.")]
     public string Name { get; init; } = "run";
 
-    [Setting("All randomness of the run derives from it.")]
+    [Setting("The seed of all randomness in the run.")]
     public ulong Seed { get; init; } = 1;
 
-    [Setting("The rules by which the run computes. 1: those of version 0.1.0, which runs that it began keep. 2: with the corrections "
-        + "that the change log lists for 0.2.0.", AtLeast = Revisions.First, AtMost = Revisions.Latest)]
+    [Setting("The version of the training rules. A stored run without this key has revision 1 and keeps it. The change log lists the "
+        + "differences.", AtLeast = Revisions.First, AtMost = Revisions.Latest)]
     public int Revision { get; init; } = Revisions.Latest;
 
-    [Setting("Requests of a step form batches of fixed composition, so that on a CPU the run repeats bit for bit.")]
+    [Setting("Batch a step's requests in a fixed way, so that a run on a CPU repeats bit for bit.")]
     public bool Deterministic { get; init; } = true;
 
     [Setting("Where prompts and preference pairs come from.")]
@@ -39,15 +39,15 @@ public sealed record Recipe
     [Setting("The stages of training, in their order.")]
     public IReadOnlyList<StageRecipe> Stages { get; init; } = [];
 
-    [Setting("Measurement at the end; none where left out.")]
+    [Setting("The comparison of models at the end of the run. Without this key, only runs on files of pairs are evaluated.")]
     public EvaluationRecipe? Evaluation { get; init; }
 
-    [Setting("Checkpoints kept; older ones are deleted. At least 2, so that a damaged one has one before it.", AtLeast = 2,
+    [Setting("How many checkpoints to keep. The minimum leaves a fallback for a damaged one.", AtLeast = 2,
         AtMost = 1_000_000)]
     public int KeepCheckpoints { get; init; } = 2;
 
-    [Setting("A step that ends this many minutes after the last checkpoint writes one, whatever its stage's checkpoint_every says; 0 "
-        + "goes by steps alone.", AtLeast = 0, AtMost = 1_000_000)]
+    [Setting("Also write a checkpoint when this many minutes have passed since the last one; 0 turns this "
+        + "off.", AtLeast = 0, AtMost = 1_000_000)]
     public double CheckpointMinutes { get; init; } = 5;
 
     /// <summary>
@@ -130,36 +130,35 @@ public enum WorldName { Meadow, Harbour }
 /// <summary>Where prompts and preference pairs come from.</summary>
 public sealed record DataRecipe
 {
-    [Setting("The built-in world, with this many preference pairs; 0 where files are given.", AtLeast = 0, AtMost = 10_000_000)]
+    [Setting("Use the built-in world with this many preference pairs; 0 when you give files.", AtLeast = 0, AtMost = 10_000_000)]
     public int WorldPairs { get; init; }
 
-    [Setting("Which built-in world. Settings are chosen on meadow; harbour shows whether what was found there holds elsewhere.")]
+    [Setting("The built-in world. All settings are chosen on meadow; harbour tests whether findings hold elsewhere.")]
     public WorldName World { get; init; } = WorldName.Meadow;
 
-    [Setting("Preference pairs, a file or a folder, in one of the layouts in which such data is published (docs/reference/data.md).")]
+    [Setting("A file or folder of preference pairs in a known layout (docs/reference/data.md).")]
     public string? Pairs { get; init; }
 
-    [Setting("Where prompt and responses stand in rows of pairs that are of no known layout.")]
+    [Setting("The columns of prompt and responses, for data in an unknown layout.")]
     public ColumnPaths? Columns { get; init; }
 
-    [Setting("Prompts for on-policy stages; those of the training pairs where null.")]
+    [Setting("A file of prompts for stages that sample. The default is the prompts of the training pairs.")]
     public string? Prompts { get; init; }
 
-    [Setting("Several files or folders of pairs, weighted, in place of pairs.")]
+    [Setting("Several weighted files or folders of pairs, instead of pairs.")]
     public IReadOnlyList<DataSource> Sources { get; init; } = [];
 
-    [Setting("Pairs of the built-in world by a better writer, whose chosen responses the policy learns beyond those of world_pairs; the "
-        + "judge never sees them (Table 2: HH's online split, an aligned model's).", AtLeast = 0, AtMost = 10_000_000)]
+    [Setting("The number of extra answers by a better writer of the built-in world. The policy learns them and the judge does not (Table "
+        + "2).", AtLeast = 0, AtMost = 10_000_000)]
     public int WorldExtraAnswers { get; init; }
 
-    [Setting("A file or folder of pairs whose chosen responses the policy learns beyond the pairs' own; the judge never sees them (Table "
-        + "2: HH's online split).")]
+    [Setting("A file or folder of extra pairs. The policy learns their chosen responses; the judge does not see them (Table 2).")]
     public string? ExtraAnswers { get; init; }
 
     /// <summary>Whether files of pairs are named.</summary>
     public bool HasPairs => Pairs is not null || Sources.Count > 0;
 
-    [Setting("The share of rows that may be malformed; with more the run does not start.", AtLeast = 0, AtMost = 1)]
+    [Setting("The largest share of malformed rows with which a run starts.", AtLeast = 0, AtMost = 1)]
     public double MaxMalformed { get; init; } = 0.01;
 }
 
@@ -169,9 +168,9 @@ public sealed record DataSource
     [Setting("A file or folder of pairs.", IsRequired = true)]
     public string Path { get; init; } = "";
 
-    [Setting("Where prompt and responses stand in its rows, in place of data.columns.")]
+    [Setting("The columns of this source, instead of data.columns.")]
     public ColumnPaths? Columns { get; init; }
 
-    [Setting("How often each training pair is taken: 2 is twice, 0.5 a half of them drawn by the run's seed.", MoreThan = 0, AtMost = 1000)]
+    [Setting("How often each pair is used: 2 is twice, and 0.5 is a random half.", MoreThan = 0, AtMost = 1000)]
     public double Weight { get; init; } = 1;
 }

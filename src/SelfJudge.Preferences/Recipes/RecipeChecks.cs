@@ -82,7 +82,7 @@ internal static class RecipeChecks
         $"'{named}' is neither {others}; those are {Names(stages)}. A model folder is written as a path, such as ./{named}";
 
     private static string NoEarlier(string named, IReadOnlyList<string> earlier) =>
-        $"'{named}' is no earlier stage; those are {Names(earlier)}";
+        $"'{named}' is not an earlier stage; those are {Names(earlier)}";
 
     private static string Names(IReadOnlyList<string> stages) => stages.Count == 0 ? "none" : string.Join(", ", stages);
 
@@ -118,9 +118,9 @@ internal static class RecipeChecks
         var isSupervised = spec.Data == StepData.Examples;
         yield return (FolderName.FindProblem(stage.Name) is null, "name", $"{FolderName.FindProblem(stage.Name)}");
         yield return (!isNew || !stage.Name.Contains('.', StringComparison.Ordinal), "name",
-            "leave out dots: settings such as stages.NAME.steps=5 go by them");
+            "leave out dots: they separate the parts of settings such as stages.NAME.steps=5");
         yield return (stage.Name is not (JudgeRef.Policy.Word or JudgeRef.Oracle.Word), "name",
-            $"'{stage.Name}' means something else where a judge is named");
+            $"'{stage.Name}' is reserved as the name of a judge");
         yield return (stage.Name != EvaluationRecipe.Start, "name", "'start' is the model that the run starts from");
         yield return (!earlier.Contains(stage.Name, isNew ? StringComparer.OrdinalIgnoreCase : StringComparer.Ordinal), "name",
             $"'{stage.Name}' is taken by an earlier stage");
@@ -129,14 +129,14 @@ internal static class RecipeChecks
         if (recipe.Stages.Take(index).FirstOrDefault(s => s.Name == stage.From) is { } start && recipe.AdapterOf(start) is not null)
         {
             yield return (stage.Adapter is null, "adapter",
-                $"stage {start.Name}, which it starts from, has an adapter already: leave it out to train that one on");
+                $"stage {start.Name}, which it starts from, has an adapter already: leave this key out to continue training that adapter");
             yield return (spec.Head == MethodHead.None || start.Spec.Head == MethodHead.Reward, "from",
                 $"{method} adds a scalar head, which the adapter of stage {start.Name} does not have: start from a stage of whole weights");
         }
         yield return (stage.Steps == 0 || stage.Epochs == 0, "epochs", "give steps or epochs, not both");
         yield return (stage.Steps > 0 || stage.Steps == 0 && stage.Epochs > 0, "steps", "must be 1 or more, or give epochs");
         yield return (stage.Epochs == 0 || !isOnPrompts || recipe.Data.WorldPairs == 0, "epochs",
-            "the built-in world's prompts have no end: give steps");
+            "the built-in world's prompts are unlimited: give steps");
         yield return (!isSupervised || stage.PolicyExamples > 0 || stage.JudgePairs > 0, "policy_examples",
             "a supervised stage needs policy_examples per step, or judge_pairs");
         yield return (isSupervised || stage.Prompts > 0, "prompts", "must be 1 or more");
@@ -151,7 +151,7 @@ internal static class RecipeChecks
         yield return (!isSupervised || Learns(stage), "loss_weights",
             "give a weight of more than 0 to what the stage learns, or it learns nothing");
         yield return (stage.Select != ModelSelection.Health || spec.Keys.Contains("stop_on_alarm"), "select",
-            $"health goes by an alarm, which {method} does not have: write last or held-out");
+            $"health needs the judge alarm, which {method} does not have: write last or held-out");
         yield return (stage.Select != ModelSelection.HeldOut || stage.MeasureEvery > 0, "select",
             "held-out chooses among measured steps: give measure_every");
         yield return (stage.JudgeTemplates is not { Count: 0 }, "judge_templates", "name at least one template");
@@ -163,11 +163,11 @@ internal static class RecipeChecks
         yield return (!stage.Labels.Soft || stage.Loss.LabelSmoothing is null, "labels.soft",
             "gives each pair a label_smoothing of its own: leave loss.label_smoothing out");
         yield return (!stage.Loss.NeedsBaseline || stage.Prompts > 1, "prompts",
-            "must be 2 or more: kto measures prompts with responses to others");
+            "must be 2 or more: kto pairs each prompt with another prompt's response");
         yield return (stage.Optimizer.Shards == 1 || recipe.AdapterOf(stage) is not null, "optimizer.shards",
             "goes with an adapter: gradients of all weights are too large to send. Give adapter, or leave it out");
         yield return (stage.Optimizer.Shards == 1 || !stage.Loss.NeedsBaseline, "optimizer.shards",
-            "leave it out: kto measures prompts with responses to others of the step");
+            "leave it out: kto pairs each prompt with another prompt's response across the whole step");
         foreach (var check in spec.Checks(stage))
             yield return check;
         yield return (isOnPrompts || recipe.Data.WorldPairs > 0 || recipe.Data.HasPairs, "method",
@@ -190,13 +190,13 @@ internal static class RecipeChecks
         yield return (!stage.Prior.IsUsed || judge is not JudgeRef.Oracle, "prior",
             "it is added to a judge's log-odds, and the oracle gives none");
         yield return (!stage.Prior.IsUsed || judge is not JudgeRef.Endpoint, "prior",
-            "it is added to a judge's log-odds, and an endpoint gives letters without any: name a model as judge, or leave the prior out");
+            "it is added to a judge's log-odds, and an endpoint gives only letters: name a model as judge, or leave the prior out");
         yield return (!stage.Labels.AreUsed || judge is not (JudgeRef.Oracle or JudgeRef.Endpoint), "labels",
-            "they go by a judge's probabilities, and neither the oracle nor an endpoint gives any: name a model as judge");
+            "these settings need a judge's probabilities, and neither the oracle nor an endpoint gives any: name a model as judge");
         yield return (!stage.StopOnAlarm || judge is not JudgeRef.Oracle, "stop_on_alarm",
-            "the alarm goes by a judge's two orders of presentation, and the oracle knows none");
+            "the alarm needs a judge's verdicts in both orders, which the oracle does not give");
         yield return (stage.Select != ModelSelection.Health || judge is not JudgeRef.Oracle, "select",
-            "health goes by a judge's two orders of presentation, and the oracle knows none");
+            "health needs a judge's verdicts in both orders, which the oracle does not give");
         var isPolicys = judge is JudgeRef.Policy && !stage.Spec.IsOnPolicy;
         yield return (!isPolicys, "judge", $"{stage.Spec.Name} samples the initial policy, which judges by default");
     }

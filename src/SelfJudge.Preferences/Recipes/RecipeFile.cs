@@ -27,7 +27,7 @@ public static class RecipeFile
         var unused = new List<(string Place, string Key)>();
         var recipe = Read(() => TreeOf(path), path, [.. settings ?? []], ofRun: false, unused);
         if (unused.Count > 0)
-            warn($"{unused[0].Place}: left aside, since the stage's method has no use for it: "
+            warn($"{unused[0].Place}: ignored, because the stage's method does not use it: "
                 + string.Join(", ", unused.Select(u => u.Key)));
         return recipe;
     }

@@ -31,7 +31,7 @@ public sealed record JudgeTemplate
             var count = format.Split($"{{{placeholder}}}").Length - 1;
             if (count != 1)
                 throw new ArgumentException(
-                    $"judge template '{name}': the placeholder {{{placeholder}}} must stand exactly once, but stands {count} times");
+                    $"judge template '{name}': the placeholder {{{placeholder}}} must occur exactly once, but occurs {count} times");
         }
         (Name, Format, Principle) = (name, format, principle);
     }

@@ -2,7 +2,7 @@ using SelfJudge.Preferences.Randomness;
 
 namespace SelfJudge.Preferences.Tournaments;
 
-/// <summary>Which pairs of a played bracket become preference triplets; docs/method.md says why one would choose which.</summary>
+/// <summary>Which pairs of a played bracket become preference triplets; docs/explain/method.md says why one would choose which.</summary>
 public enum TripletPattern
 {
     /// <summary>The final only: the paper's choice.</summary>

@@ -40,7 +40,7 @@ internal static class TextFile
             foreach (var placeholder in placeholders)
                 if (texts[key].Split(placeholder).Length - 1 is not 1 and var count)
                     throw new ArgumentException(
-                        $"{entry.Place}: {key}: the placeholder {placeholder} must stand exactly once, but stands {count} times");
+                        $"{entry.Place}: {key}: the placeholder {placeholder} must occur exactly once, but occurs {count} times");
         }
         if (required.FirstOrDefault(k => !texts.TryGetValue(k, out var text) || text.Length == 0) is { } missing)
             throw new ArgumentException($"{path}: the key {missing} is missing; a {what} has {string.Join(", ", required)}");

@@ -31,7 +31,7 @@ internal sealed class YamlReader
     public static YamlValue? Read(string text, Func<long, string> placeOf)
     {
         if (text.Length > MaxCharacters)
-            throw new InvalidDataException($"{placeOf(1)}: has more than {MaxCharacters} characters, which no text of this kind needs");
+            throw new InvalidDataException($"{placeOf(1)}: has more than {MaxCharacters} characters, which is the limit");
         var reader = new YamlReader(text, placeOf);
         try
         {
@@ -50,7 +50,7 @@ internal sealed class YamlReader
         catch (InvalidOperationException e)
         {
             throw new InvalidDataException(
-                $"{placeOf(reader._parser.Current?.End.Line ?? 1)}: not valid YAML: what stands in brackets must be indented", e);
+                $"{placeOf(reader._parser.Current?.End.Line ?? 1)}: not valid YAML: text in brackets must be indented", e);
         }
     }
 
@@ -102,7 +102,7 @@ internal sealed class YamlReader
             throw new InvalidDataException($"{place}: nests deeper than {MaxDepth} levels");
         if (start is AnchorAlias alias)
             return _anchors.TryGetValue(alias.Value, out var named) ? Copy(named)
-                : throw new InvalidDataException($"{place}: the alias *{alias.Value} stands for nothing before it");
+                : throw new InvalidDataException($"{place}: the alias *{alias.Value} has no anchor before it");
         if (start is not NodeEvent node)
             throw new InvalidDataException($"{place}: not valid YAML");
         var isText = node.Tag is { IsEmpty: false, IsNonSpecific: false, Value: TextTag };
@@ -138,7 +138,7 @@ internal sealed class YamlReader
             if (name == "<<")
                 throw new InvalidDataException($"{key.Place}: the merge key << is not supported; write out what it stands for");
             if (entries.ContainsKey(name))
-                throw new InvalidDataException($"{key.Place}: the key '{name}' stands here a second time");
+                throw new InvalidDataException($"{key.Place}: the key '{name}' occurs twice");
             Next();
             entries.Add(name, new YamlEntry(key.Place, Value(depth + 1)));
         }

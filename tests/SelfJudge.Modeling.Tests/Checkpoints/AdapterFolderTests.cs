@@ -117,7 +117,7 @@ public sealed class AdapterFolderTests : IDisposable
     {
         var path = Path.Combine(_folder, "adapter_config.json");
         File.WriteAllText(path, File.ReadAllText(path).Replace("\"q_proj\",", "", StringComparison.Ordinal));
-        Assert.Contains("self_attn.q_proj.lora_A.weight has no place in what is supported",
+        Assert.Contains("self_attn.q_proj.lora_A.weight is not supported; ignoring it would give wrong results",
             Assert.Throws<InvalidDataException>(() => AdapterFolder.Check(_folder, TestModels.Config())).Message);
     }
 

@@ -64,7 +64,7 @@ public sealed class AdapterPatternTests : IDisposable
     [InlineData("rank_pattern", "{\"q_proj\": 0}", "rank_pattern has for q_proj the value 0: it must be more than 0")]
     [InlineData("rank_pattern", "{\"q_proj\": null}", "rank_pattern has for q_proj the value null: it must be more than 0")]
     [InlineData("rank_pattern", "{\"(\": 1}", "rank_pattern has the pattern (, which cannot be used")]
-    [InlineData("rank_pattern", "[3]", "rank_pattern is no object of patterns and their values")]
+    [InlineData("rank_pattern", "[3]", "rank_pattern is not an object of patterns and their values")]
     [InlineData("alpha_pattern", "{\"(?=q)_proj\": 1}", "alpha_pattern has the pattern (?=q)_proj, which cannot be used")]
     [InlineData("alpha_pattern", "{\"q_proj\": \"x\"}", "q_proj is \"x\", which is no number")]
     public void What_is_no_pattern_or_value_is_named(string key, string value, string message) =>

@@ -20,7 +20,7 @@ public sealed partial class ModelFolderTests
     [InlineData("hidden_activation", "\"gelu_pytorch_tanh\"", "hidden_activation is gelu_pytorch_tanh; supported is silu")]
     [InlineData("architectures", "[\"LlamaForTokenClassification\"]",
         "architectures names LlamaForTokenClassification; supported are LlamaForCausalLM, LlamaForSequenceClassification")]
-    [InlineData("architectures", "\"LlamaForCausalLM\"", "architectures is \"LlamaForCausalLM\", which is no list of names")]
+    [InlineData("architectures", "\"LlamaForCausalLM\"", "architectures is \"LlamaForCausalLM\", which is not a list of names")]
     [InlineData("partial_rotary_factor", "0.5", "partial_rotary_factor is 0.5; supported is 1")]
     [InlineData("rope_parameters", "{\"rope_type\": \"default\", \"partial_rotary_factor\": 0.25}",
         "partial_rotary_factor is 0.25; supported is 1")]
@@ -56,7 +56,7 @@ public sealed partial class ModelFolderTests
     [InlineData("rope_scaling", "\"linear\"", "rope_scaling is \"linear\", which is no object")]
     [InlineData("rope_theta", "0", "rope_theta is 0; it must be more than 0")]
     [InlineData("rope_theta", "1e-300", "rope_theta is 1E-300; it must be more than 0, and between 1E-30 and 1E+30")]
-    [InlineData("eos_token_id", "[1, \"x\"]", "eos_token_id is [1,\"x\"], which is no list of integers")]
+    [InlineData("eos_token_id", "[1, \"x\"]", "eos_token_id is [1,\"x\"], which is not a list of integers")]
     [InlineData("eos_token_id", "37", "eos_token_id is 37; the model knows the ids 0 to 36 only (vocab_size 37)")]
     [InlineData("eos_token_id", "[2, -1]", "eos_token_id is [2,-1]; the model knows the ids 0 to 36 only")]
     [InlineData("mlp_bias", "true", "mlp_bias is true, which is not supported")]

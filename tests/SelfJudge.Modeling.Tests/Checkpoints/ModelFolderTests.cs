@@ -235,7 +235,7 @@ public sealed partial class ModelFolderTests : IDisposable
         var path = Path.Combine(_folder, "model.safetensors");
         SafeTensors.Write(path, [.. weights.Buffer.ToArrays(),
             new NamedArray("model.layers.0.self_attn.q_proj.bias", [24], new float[24])]);
-        Assert.Contains("tensor model.layers.0.self_attn.q_proj.bias has no place in what is supported",
+        Assert.Contains("tensor model.layers.0.self_attn.q_proj.bias is not supported; ignoring it would give wrong results",
             Fails(() => ModelFolder.ReadWeights(_folder, weights.Config, Ops.Cpu)));
         SafeTensors.Write(path, [.. weights.Buffer.ToArrays(),
             new NamedArray("model.layers.0.self_attn.rotary_emb.inv_freq", [3], new float[3])]);

@@ -73,7 +73,7 @@ public sealed class TorchRuntimeTests : IDisposable
         var at = bytes.AsSpan().IndexOf("GLIBCXX_3.4.32"u8);
         "GLIBCXX_3.4.99"u8.CopyTo(bytes.AsSpan(at));
         File.WriteAllBytes(other, bytes);
-        Assert.Contains("cannot be loaded, and not for want of GLIBCXX_3.4.32",
+        Assert.Contains("cannot be loaded, and a missing GLIBCXX_3.4.32 is not the cause",
             Assert.Throws<DllNotFoundException>(() => TorchRuntime.PatchedCopy(other, _folder)).Message);
     }
 }

@@ -175,7 +175,7 @@ public sealed class JsonTokenizerTests
     [InlineData("model", """{"type": "Unigram"}""", "it has no model.vocab")]
     [InlineData("model", """{"type": "Unigram", "vocab": [["a", 0]]}""", "model.unk_id is missing")]
     [InlineData("model", """{"type": "Unigram", "vocab": [["a", 0], ["a", 1]]}""", "model.vocab has 'a' twice")]
-    [InlineData("model", """{"type": "BPE", "vocab": {}, "dropout": 0.1}""", "model.dropout cuts the same text otherwise each time")]
+    [InlineData("model", """{"type": "BPE", "vocab": {}, "dropout": 0.1}""", "model.dropout makes tokenization random")]
     [InlineData("model", """{}""", "model.type is missing")]
     [InlineData("model", """{"merges": []}""", "it has no model.vocab")]
     [InlineData("model", """{"type": "BPE", "vocab": {"a": 0, "b": 0}}""", "model.vocab: 'b' and 'a' both have the id 0")]

@@ -83,9 +83,9 @@ public sealed class OptionsTests
 
     [Theory]
     [InlineData("--temperature", "Divides the logits; 0 takes the most likely token. A number, 0, or from 0.0001 to 1000.")]
-    [InlineData("--top-k", "At most this many most likely tokens; 0 keeps all. A whole number, 0 or more.")]
-    [InlineData("--beta", "How strongly the policy is held to the reference. In simpo it is the scale of the reward, in orpo the weight "
-        + "of the odds ratio. A number from 0.000001 to 1000.")]
+    [InlineData("--top-k", "Sample from at most this many of the most likely tokens; 0 keeps all. A whole number, 0 or more.")]
+    [InlineData("--beta", "How strongly the policy is tied to the reference. In simpo it scales the reward, and in orpo it weighs the odds "
+        + "ratio. A number from 0.000001 to 1000.")]
     [InlineData("--epochs", "Passes. A number more than 0 and at most 10.")]
     [InlineData("--loss", "The loss. One of sigmoid, hinge, ipo.")]
     [InlineData("--memory", "The memory. A size such as 80GB, 500MB or 24GiB.")]

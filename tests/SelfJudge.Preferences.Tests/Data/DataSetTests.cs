@@ -93,8 +93,8 @@ public sealed class DataSetTests : IDisposable
                 Stages = [stage]
             };
         void Check(Recipe recipe) => new FileTrainingData(recipe.Data, 1).Check(recipe);
-        Assert.Equal("stage 'JM-P': judge template 'ultrafeedback-honesty' judges by the principle honesty, of which the data has no "
-            + "labels; it has labels of no principle: take a template without a principle, or other data",
+        Assert.Equal("stage 'JM-P': judge template 'ultrafeedback-honesty' judges by the principle honesty, for which the data has no "
+            + "labels; it has no principle labels at all: take a template without a principle, or other data",
             Assert.Throws<DataException>(() => Check(Recipe("ultrafeedback-honesty", jsft))).Message);
         Check(Recipe("ultrafeedback", jsft));
         // whoever judges learned it elsewhere
@@ -111,7 +111,7 @@ public sealed class DataSetTests : IDisposable
         data.Check(new Recipe { Stages = [new StageRecipe { Name = "SFT", Method = StageMethod.Sft, PolicyExamples = 1 }] });
         foreach (var stage in new[] { new StageRecipe { Name = "J", Method = StageMethod.Jsft, JudgePairs = 1 },
             new StageRecipe { Name = "J", Method = StageMethod.Dpo } })
-            Assert.Equal("stage 'J' learns from pairs, and the data has answers alone, which are compared with none",
+            Assert.Equal("stage 'J' learns from pairs, and the data has only single answers",
                 Assert.Throws<DataException>(() => data.Check(new Recipe { Stages = [stage] })).Message);
     }
 
@@ -279,10 +279,10 @@ public sealed class DataSetTests : IDisposable
             "assistant: \"<{content}>\"");
         Assert.Equal("Q: a {content}\n<b>\nQ: c", JudgeTemplate.ByName(lines).Context(turns));
         var line = Write("line.yaml", "name: mine", "text: \"{context} {response_a} {response_b} \"", "user: Question");
-        Assert.Equal($"{line}:3: user: the placeholder {{content}} must stand exactly once, but stands 0 times",
+        Assert.Equal($"{line}:3: user: the placeholder {{content}} must occur exactly once, but occurs 0 times",
             Assert.Throws<ArgumentException>(() => JudgeTemplate.ByName(line)).Message);
         var bad = Write("bad.yaml", "name: mine", "text: \"{context} {response_a}\"");
-        Assert.Equal($"{bad}:2: text: the placeholder {{response_b}} must stand exactly once, but stands 0 times",
+        Assert.Equal($"{bad}:2: text: the placeholder {{response_b}} must occur exactly once, but occurs 0 times",
             Assert.Throws<ArgumentException>(() => JudgeTemplate.ByName(bad)).Message);
     }
 

@@ -14,11 +14,12 @@ public sealed class JsonRowsTests : IDisposable
 
     [Theory]
     [InlineData("""{"prompt": "a", "prompt": "b", "chosen": "c", "rejected": "d"}""", "Duplicate property 'prompt'")]
-    [InlineData("""{"prompt": "p", "chosen": "a", "rejected": "b", "s": NaN}""", "NaN and Infinity are no JSON: write null in their place")]
+    [InlineData("""{"prompt": "p", "chosen": "a", "rejected": "b", "s": NaN}""", "NaN and Infinity are not valid JSON: write null in their "
+        + "place")]
     [InlineData("""{"prompt": "p", "chosen": "a", "rejected": "b", "s": -Infinity}""",
-        "NaN and Infinity are no JSON: write null in their place")]
+        "NaN and Infinity are not valid JSON: write null in their place")]
     [InlineData("""{"prompt": ]}""", "not JSON")]
-    [InlineData("", "nothing stands between two commas")]
+    [InlineData("", "a row is missing between two commas")]
     [InlineData("""{"prompt": "p,[{}]\" \\", "chosen": 1, "rejected": "b"}""", "the row has no text \"chosen\"")]
     public void An_element_of_an_array_that_cannot_be_read_is_one_row_by_its_place(string bad, string why)
     {
@@ -73,7 +74,7 @@ public sealed class JsonRowsTests : IDisposable
         const string Pretty = "{\n \"prompt\": \"p\",\n \"chosen\": \"a\",\n \"rejected\": \"b\"\n}\n";
         Assert.Equal(2, PreferenceFiles.ReadPairs(Write("p.json", Pretty + Pretty)).Count);
         var file = Write("p.jsonl", Pretty);
-        Assert.EndsWith("a row of JSON Lines stands on one line: where rows go over several lines, give the file a name that ends with "
+        Assert.EndsWith("a JSON Lines row must be on one line: if rows span several lines, give the file a name that ends with "
             + ".json", Assert.Throws<DataException>(() => PreferenceFiles.ReadPairs(file)).Message, StringComparison.Ordinal);
     }
 
@@ -86,8 +87,7 @@ public sealed class JsonRowsTests : IDisposable
             File.WriteAllBytes(file, bytes);
             Assert.Equal($"{file}: {message}", Assert.Throws<DataException>(() => PreferenceFiles.ReadPairs(file)).Message);
         }
-        const string Utf16 = "is not in UTF-8 but, by its first bytes, in UTF-16 or UTF-32, or no text at all: convert it, as 'iconv -f "
-            + "UTF-16 -t UTF-8' does";
+        const string Utf16 = "is not in UTF-8; it looks like UTF-16, UTF-32 or binary data: convert it, as 'iconv -f UTF-16 -t UTF-8' does";
         Refused("a.jsonl", Encoding.Unicode.GetBytes(Good), Utf16);
         Refused("b.json", [.. Encoding.Unicode.Preamble, .. Encoding.Unicode.GetBytes($"[{Good}]")], Utf16);
         Refused("c.jsonl", Encoding.BigEndianUnicode.GetBytes(Good), Utf16);
@@ -146,7 +146,7 @@ public sealed class JsonRowsTests : IDisposable
         File.WriteAllLines(file, Endless().Take(5000));
         var report = new DataReport();
         var message = Assert.Throws<DataException>(() => PreferenceFiles.ReadPairs(file, 0, report, maxMalformed: 0.1)).Message;
-        Assert.StartsWith($"{file}:1: the row is of no known layout: it is empty. Known are ", message, StringComparison.Ordinal);
+        Assert.StartsWith($"{file}:1: the row has no known layout: it is empty. The known layouts are ", message, StringComparison.Ordinal);
         Assert.EndsWith(" (the first of 1000 malformed rows among 1000 read so far, where reading stopped; data.max_malformed allows a "
             + $"share of 0.1)\nand {file}:4: unknown role 'tool': a turn is of system, user or assistant", message,
             StringComparison.Ordinal);

@@ -46,7 +46,7 @@ public sealed class KnownLayoutsTests : IDisposable
     {
         Write(JsonNode.Parse("""{"ask": "a", "good": "b"}""")!);
         var message = Assert.Throws<DataException>(() => PreferenceFiles.ReadPairs(_file)).Message;
-        Assert.StartsWith($"{_file}:1: the row is of no known layout: it has \"ask\", \"good\". Known are the layouts of TRL; HH-RLHF; ",
+        Assert.StartsWith($"{_file}:1: the row has no known layout: it has \"ask\", \"good\". The known layouts are TRL; HH-RLHF; ",
             message, StringComparison.Ordinal);
         Assert.EndsWith("--columns prompt=…,chosen=…,rejected=…, or data.columns in a recipe", message, StringComparison.Ordinal);
         Write(JsonNode.Parse("""{"question": "a", "response_j": "b", "response_k": "c", "chosen": "d", "rejected": "e"}""")!);

@@ -170,7 +170,7 @@ public sealed class ParquetRowsTests : IDisposable
         await using (var stream = File.Create(none))
             await ParquetSerializer.SerializeUntypedAsync([new Dictionary<string, object?> { ["question"] = "p" }],
                 new ParquetSchema(new DataField<string>("question")), stream, cancellationToken: TestContext.Current.CancellationToken);
-        Assert.StartsWith($"{none}: has no column that rows are read by, but question. Known are the layouts of TRL; HH-RLHF; ",
+        Assert.StartsWith($"{none}: has no known column, only question. The known layouts are TRL; HH-RLHF; ",
             Assert.Throws<DataException>(() => PreferenceFiles.ReadPairs(none)).Message, StringComparison.Ordinal);
     }
 

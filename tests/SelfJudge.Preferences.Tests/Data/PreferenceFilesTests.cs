@@ -86,7 +86,7 @@ public sealed class PreferenceFilesTests : IDisposable
             var data = new FileTrainingData(new DataRecipe { Pairs = _file, Prompts = prompts }, seed: 3);
             Assert.Equal(["q", "q"], new[] { data.Prompt(0), data.Prompt(1) }.Select(p => p[0].Content));
             File.WriteAllLines(prompts, [$$"""{"prompt": "{{heldOut[0]}}"}"""]);
-            Assert.StartsWith($"{prompts}: every prompt of it is one that the pairs hold out",
+            Assert.StartsWith($"{prompts}: all its prompts are held out for evaluation",
                 Assert.Throws<DataException>(() =>
                 new FileTrainingData(new DataRecipe { Pairs = _file, Prompts = prompts }, seed: 3)).Message, StringComparison.Ordinal);
         }
@@ -127,7 +127,7 @@ public sealed class PreferenceFilesTests : IDisposable
     [InlineData("""{"Prompt": "x", "Chosen": "y"}""", "; it has \"Prompt\", \"Chosen\"")]
     [InlineData("""{"data": [{"prompt": "x"}]}""",
         "; it has a list \"data\": where that holds the rows, make it the file, without the object around it")]
-    [InlineData("""["x"]""", "; it is no object but a list")]
+    [InlineData("""["x"]""", "; it is not an object but a list")]
     public void A_row_without_a_prompt_says_what_it_has_instead(string row, string instead)
     {
         Write(row);

@@ -23,8 +23,8 @@ public sealed class ScoredRowsTests : IDisposable
         "the row has some of \"prompt_ids\", \"chosen_ids\", \"rejected_ids\", but not all")]
     [InlineData("""{"prompt_ids": [], "chosen_ids": [2], "rejected_ids": [3]}""",
         "\"prompt_ids\" is empty: nothing predicts a response's first token")]
-    [InlineData("""{"prompt_ids": [1], "chosen_ids": [2.5], "rejected_ids": [3]}""", "\"chosen_ids\" has 2.5, which is no token id")]
-    [InlineData("""{"prompt_ids": [1], "chosen_ids": [-2], "rejected_ids": [3]}""", "\"chosen_ids\" has -2, which is no token id")]
+    [InlineData("""{"prompt_ids": [1], "chosen_ids": [2.5], "rejected_ids": [3]}""", "\"chosen_ids\" has 2.5, which is not a token id")]
+    [InlineData("""{"prompt_ids": [1], "chosen_ids": [-2], "rejected_ids": [3]}""", "\"chosen_ids\" has -2, which is not a token id")]
     [InlineData("""{"prompt_ids": [1], "chosen_ids": [2], "rejected_ids": [512]}""",
         "\"rejected_ids\" has the token 512, which is not in the model's vocabulary of 512")]
     [InlineData("""{"prompt_ids": [1], "chosen_ids": [2], "rejected_ids": "3"}""", "\"rejected_ids\" is not a list of token ids")]

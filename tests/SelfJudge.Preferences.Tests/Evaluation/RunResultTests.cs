@@ -51,7 +51,7 @@ public sealed class RunResultTests
     }
 
     [Theory]
-    [InlineData("name: mine\nname: mine", "recipe:2: the key 'name' stands here a second time")]
+    [InlineData("name: mine\nname: mine", "recipe:2: the key 'name' occurs twice")]
     [InlineData("name: mine\nstages: [{name: A, method: sft, steps: 1, policy_examples: 1, learning_rate: 1}]\ndata: {world_pairs: 10}",
         "its recipe names nothing that the policies were compared with")]
     public void A_file_whose_recipe_does_not_go_with_its_policies_is_named(string recipe, string why)

@@ -51,7 +51,7 @@ public sealed class JudgeRefTests
     }
 
     [Theory]
-    [InlineData("stages.S.judge=S", "stages[1].judge: 'S' is no earlier stage; those are SFT")]
+    [InlineData("stages.S.judge=S", "stages[1].judge: 'S' is not an earlier stage; those are SFT")]
     [InlineData("stages.S.judge=JFST",
         "stages[1].judge: 'JFST' is neither 'oracle' nor 'policy' nor 'start' nor one of judge.endpoints nor an earlier stage; those are "
         + "SFT. A model folder is written as a path, such as ./JFST")]

@@ -17,11 +17,11 @@ public sealed class LoraTargetsTests
 
     [Theory]
     [InlineData("[q_projj]",
-        "'q_projj' is no module of the model; known are q_proj, k_proj, v_proj, o_proj, gate_proj, up_proj, down_proj, or all-linear")]
-    [InlineData("[q_proj, vproj]", "'vproj' is no module of the model")]
-    [InlineData("[lm_head]", "'lm_head' is no module of the model")]
-    [InlineData("[proj]", "'proj' is no module of the model")] // a name ends a path as a whole
-    [InlineData("[mlp.q_proj]", "'mlp.q_proj' is no module of the model")]
+        "'q_projj' is not a module of the model; known are q_proj, k_proj, v_proj, o_proj, gate_proj, up_proj, down_proj, or all-linear")]
+    [InlineData("[q_proj, vproj]", "'vproj' is not a module of the model")]
+    [InlineData("[lm_head]", "'lm_head' is not a module of the model")]
+    [InlineData("[proj]", "'proj' is not a module of the model")] // a name ends a path as a whole
+    [InlineData("[mlp.q_proj]", "'mlp.q_proj' is not a module of the model")]
     [InlineData("[model.layers.0.self_attn.q_proj]",
         "'model.layers.0.self_attn.q_proj' names q_proj of some layers only, and an adapter is on all of them")]
     [InlineData("[layers.3.mlp.up_proj]", "'layers.3.mlp.up_proj' names up_proj of some layers only")]

@@ -35,15 +35,16 @@ public sealed class MethodRecipeTests
     [InlineData("method: ppo, reward: SFT, ppo: {mini_batch: 0}", "ppo.mini_batch: must be a whole number, 1 or more, not '0'")]
     [InlineData("method: ppo, reward: SFT, ppo: {target_kl: 0}",
         "ppo.target_kl: must be a number more than 0 and at most 1000000, not '0'")]
-    [InlineData("method: self-judge, judge: oracle, stop_on_alarm: true", "stop_on_alarm: the alarm goes by a judge's two orders")]
-    [InlineData("method: self-judge, judge: oracle, select: health", "select: health goes by a judge's two orders")]
+    [InlineData("method: self-judge, judge: oracle, stop_on_alarm: true", "stop_on_alarm: the alarm needs a judge's verdicts in both "
+        + "orders")]
+    [InlineData("method: self-judge, judge: oracle, select: health", "select: health needs a judge's verdicts in both orders")]
     [InlineData("method: grpo, stop_on_alarm: true", "stop_on_alarm: a stage of method grpo does not have it; it goes with self-judge")]
     [InlineData("method: self-judge, judge_templates: []", "judge_templates: name at least one")]
     [InlineData("method: self-judge, judge_templates: [nobody]", "'nobody' is unknown")]
     [InlineData("method: self-judge, optimizer: {shards: 2}",
         "r.yaml:1: stages[1].optimizer.shards: goes with an adapter: gradients of all weights are too large to send")]
     [InlineData("method: self-judge, adapter: {}, loss: {kind: kto}, optimizer: {shards: 2}",
-        "stages[1].optimizer.shards: leave it out: kto measures prompts with responses to others of the step")]
+        "stages[1].optimizer.shards: leave it out: kto pairs each prompt with another prompt's response across the whole step")]
     public void What_a_method_cannot_use_is_refused(string stage, string problem) =>
         Assert.Contains(problem, Assert.Throws<RecipeException>(() => Parse(stage)).Message);
 
@@ -91,7 +92,7 @@ public sealed class MethodRecipeTests
 
     [Theory]
     [InlineData("adapter: {r: 4}", "method: dpo, prompts: 1, adapter: {}",
-        "stages[1].adapter: stage A, which it starts from, has an adapter already: leave it out to train that one on")]
+        "stages[1].adapter: stage A, which it starts from, has an adapter already: leave this key out to continue training that adapter")]
     [InlineData("adapter: {r: 4}", "method: rm, prompts: 1",
         "stages[1].from: rm adds a scalar head, which the adapter of stage A does not have: start from a stage of whole weights")]
     [InlineData("adapter: {r: 4}", "method: dpo, prompts: 1", null)]

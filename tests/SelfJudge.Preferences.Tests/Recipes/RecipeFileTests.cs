@@ -111,7 +111,7 @@ public sealed class RecipeFileTests
     [InlineData("steps: 10", "steps: 10\n    epochs: 1", "r.yaml:7: stages[0].epochs: give steps or epochs, not both")]
     [InlineData("steps: 10", "epochs: -1", "r.yaml:6: stages[0].epochs: must be a number from 0 to 1000000, not '-1'")]
     [InlineData("steps: 10", "epochs: 0", "stages[0].steps: must be 1 or more, or give epochs")]
-    [InlineData("steps: 5", "epochs: 3", "stages[1].epochs: the built-in world's prompts have no end: give steps")]
+    [InlineData("steps: 5", "epochs: 3", "stages[1].epochs: the built-in world's prompts are unlimited: give steps")]
     [InlineData("name: small", "model: {max_length: 8}", "r.yaml:1: model.max_length: must be a whole number from 16 to 16777216, not '8'")]
     [InlineData("name: small", "model: {max_active_sequences: 0}",
         "r.yaml:1: model.max_active_sequences: must be a whole number from 1 to 65536, not '0'")]

@@ -180,8 +180,8 @@ public sealed class RecipeValuesTests
     [Theory]
     [InlineData("sft", "'sft' is taken by an earlier stage")]
     [InlineData("v1.5", "leave out dots")]
-    [InlineData("oracle", "'oracle' means something else")]
-    [InlineData("policy", "'policy' means something else")]
+    [InlineData("oracle", "'oracle' is reserved as the name of a judge")]
+    [InlineData("policy", "'policy' is reserved as the name of a judge")]
     public void A_stage_name_that_is_taken_or_cannot_be_set_by_is_refused(string name, string problem) =>
         Assert.Contains($"stages[1].name: {problem}", Assert.Throws<RecipeException>(() => Parse("stages.S.name", name)).Message);
 
@@ -224,7 +224,7 @@ public sealed class RecipeValuesTests
     [InlineData("seed: 1\n? [a, b]\n: 1", "r.yaml:2: a key must be a word, not a list")]
     [InlineData("seed: 1\n? {a: b}\n: 1", "r.yaml:2: a key must be a word, not a group of keys")]
     [InlineData("seed: 1\n~: 1", "r.yaml:2: a key must be a word, not empty")]
-    [InlineData("seed: 1\nname: a\nseed: 2", "r.yaml:3: the key 'seed' stands here a second time")]
+    [InlineData("seed: 1\nname: a\nseed: 2", "r.yaml:3: the key 'seed' occurs twice")]
     [InlineData("seed: 1\n---\nseed: 2", "r.yaml:2: a second document begins")]
     [InlineData("seed: 1\n<<: {seed: 2}", "r.yaml:2: the merge key << is not supported")]
     [InlineData("name: a\nseed: !!int 1", "r.yaml:2: the tag tag:yaml.org,2002:int is not supported")]
@@ -263,7 +263,7 @@ public sealed class RecipeValuesTests
             bomb.Append(CultureInfo.InvariantCulture, $"a{i}: &a{i} [{string.Join(", ", Enumerable.Repeat($"*a{i - 1}", 10))}]\n");
         Assert.Contains("comes to more than 100000 values, aliases written out",
             Assert.Throws<RecipeException>(() => RecipeFile.Parse(bomb.ToString(), "r.yaml")).Message);
-        Assert.Equal("r.yaml:1: has more than 1048576 characters, which no text of this kind needs",
+        Assert.Equal("r.yaml:1: has more than 1048576 characters, which is the limit",
             Assert.Throws<RecipeException>(() => RecipeFile.Parse(new string('a', 1 << 21), "r.yaml")).Message);
     }
 
@@ -287,12 +287,13 @@ public sealed class RecipeValuesTests
     }
 
     [Theory]
-    [InlineData("address: 'https://h/v1?api_key=SECRET', model: m", "whatever follows ? or #")]
-    [InlineData("address: 'https://h/v1#SECRET', model: m", "whatever follows ? or #")]
-    [InlineData("address: 'https://me:SECRET@h/v1', model: m", "leave name, password")]
+    [InlineData("address: 'https://h/v1?api_key=SECRET', model: m", "anything after ? or #")]
+    [InlineData("address: 'https://h/v1#SECRET', model: m", "anything after ? or #")]
+    [InlineData("address: 'https://me:SECRET@h/v1', model: m", "remove the user name, the password")]
     [InlineData("address: 'https://h/v1', model: m, key_env: sk-SECRET", "write its name, never the key itself")]
-    [InlineData("address: 'http://h/v1', model: m, key_env: KEY", "the key would go to h in clear; write the address as https://HOST/v1")]
-    [InlineData("address: 'http://127.0.0.2.example/v1', model: m, key_env: KEY", "in clear")]
+    [InlineData("address: 'http://h/v1', model: m, key_env: KEY", "the key would go to h unencrypted; write the address as "
+        + "https://HOST/v1")]
+    [InlineData("address: 'http://127.0.0.2.example/v1', model: m, key_env: KEY", "unencrypted")]
     [InlineData("address: 'ftp://h/SECRET', model: m", "write the address as https://HOST/v1")]
     [InlineData("address: 'SECRET', model: m", "write the address as https://HOST/v1")]
     public void No_secret_of_an_endpoint_is_taken_or_repeated(string endpoint, string problem)

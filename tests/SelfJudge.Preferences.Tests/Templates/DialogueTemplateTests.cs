@@ -84,9 +84,9 @@ public sealed class DialogueTemplateTests : IDisposable
     }
 
     [Theory]
-    [InlineData("template.yaml:3: user: the placeholder {content} must stand exactly once, but stands 0 times", "name: mine",
+    [InlineData("template.yaml:3: user: the placeholder {content} must occur exactly once, but occurs 0 times", "name: mine",
         "system: \"{content}\"", "user: hello", "assistant: \"{content}\"")]
-    [InlineData("template.yaml:2: user: the placeholder {content} must stand exactly once, but stands 2 times", "name: mine",
+    [InlineData("template.yaml:2: user: the placeholder {content} must occur exactly once, but occurs 2 times", "name: mine",
         "user: \"{content}{content}\"")]
     [InlineData("template.yaml: the key assistant is missing; a dialogue template has name, system, user, assistant", "name: mine",
         "system: \"{content}\"", "user: \"{content}\"")]
@@ -98,7 +98,7 @@ public sealed class DialogueTemplateTests : IDisposable
     [InlineData("template.yaml: the key name is missing", "name:", "system: \"{content}\"", "user: \"{content}\"",
         "assistant: \"{content}\"")]
     [InlineData("template.yaml: the key user is missing", "name: n", "system: \"{content}\"", "user:", "assistant: \"{content}\"")]
-    [InlineData("template.yaml:2: the key 'name' stands here a second time", "name: n", "name: m")]
+    [InlineData("template.yaml:2: the key 'name' occurs twice", "name: n", "name: m")]
     [InlineData("template.yaml:1: a key must be a word, not a list", "[a]: n")]
     [InlineData("template.yaml:1: name: must be a text of 1 to 100 characters on one line", "name: \"a\\0\"", "system: \"{content}\"",
         "user: \"{content}\"", "assistant: \"{content}\"")]

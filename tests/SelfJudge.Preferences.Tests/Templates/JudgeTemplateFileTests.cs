@@ -20,18 +20,18 @@ public sealed class JudgeTemplateFileTests : IDisposable
 
     [Theory]
     [InlineData("template.yaml: the key text is missing; a judge template has name, text", "name: m", "text:")]
-    [InlineData("template.yaml:2: text: the placeholder {context} must stand exactly once, but stands 0 times", "name: m", "text: ''")]
+    [InlineData("template.yaml:2: text: the placeholder {context} must occur exactly once, but occurs 0 times", "name: m", "text: ''")]
     [InlineData("template.yaml: the key name is missing; a judge template has name, text", "name:", Text)]
     [InlineData("template.yaml: a judge template is a mapping of keys to texts")]
     [InlineData("template.yaml: a judge template is a mapping of keys to texts", "~")]
-    [InlineData("template.yaml:2: text: the placeholder {response_b} must stand exactly once, but stands 0 times", "name: m",
+    [InlineData("template.yaml:2: text: the placeholder {response_b} must occur exactly once, but occurs 0 times", "name: m",
         "text: \"{context} {response_a}\"")]
-    [InlineData("template.yaml:3: user: the placeholder {content} must stand exactly once, but stands 2 times", "name: m", Text,
+    [InlineData("template.yaml:3: user: the placeholder {content} must occur exactly once, but occurs 2 times", "name: m", Text,
         "user: \"{content}{content}\"")]
     [InlineData("template.yaml:3: unknown key 'princple'; known are name, text, principle, user, assistant", "name: m", Text,
         "princple: honesty")]
     [InlineData("template.yaml:2: text is not a text, but a list", "name: m", "text: [a]")]
-    [InlineData("template.yaml:3: the key 'name' stands here a second time", "name: m", Text, "name: n")]
+    [InlineData("template.yaml:3: the key 'name' occurs twice", "name: m", Text, "name: n")]
     [InlineData("template.yaml:1: a key must be a word, not a group of keys", "{a: b}: c")]
     [InlineData("template.yaml:1: name: must be a text of 1 to 100 characters on one line", "name: \"a\\nb\"", Text)]
     public void A_file_that_is_no_template_is_named_with_its_line(string message, params string[] lines) =>

@@ -60,8 +60,8 @@ public sealed class TemplateTests
         Assert.Contains("{response_b} stays", Text(JudgeTemplate.HhHelpful.Render("q", "{response_b} stays", "b")));
 
     [Theory]
-    [InlineData("{context} {response_a}", "{response_b} must stand exactly once, but stands 0 times")]
-    [InlineData("{context} {response_a} {response_b} {context}", "{context} must stand exactly once, but stands 2 times")]
+    [InlineData("{context} {response_a}", "{response_b} must occur exactly once, but occurs 0 times")]
+    [InlineData("{context} {response_a} {response_b} {context}", "{context} must occur exactly once, but occurs 2 times")]
     public void A_judge_template_without_each_placeholder_once_is_refused(string format, string problem) =>
         Assert.Contains(problem, Assert.Throws<ArgumentException>(() => new JudgeTemplate("mine", format)).Message);
 
