@@ -39,6 +39,6 @@ return await CommandLineProgram.Run(root, args, e => e switch
 {
     UserError or ChatEndpointException or RecipeException or DataException or IOException or InvalidDataException
         or UnauthorizedAccessException => e.Message,
-    OrleansException or TimeoutException and not RegexMatchTimeoutException => $"the cluster answers no more: {e.Message}",
+    OrleansException or TimeoutException and not RegexMatchTimeoutException => $"the cluster no longer answers: {e.Message}",
     _ => null,
 });

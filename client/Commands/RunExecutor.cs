@@ -76,6 +76,6 @@ internal static class RunExecutor
     }
 
     private static string WhatNext(RunStatus status, RunFolder folder) => status.CanResume
-        ? $"once the cause is mended, go on with: {PastedCommand.Of("resume", folder.Path)}"
+        ? $"fix the cause, then go on with: {PastedCommand.Of("resume", folder.Path)}"
         : "a resumed run would fail again: start one with other settings, in another folder";
 }

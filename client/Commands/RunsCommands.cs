@@ -155,7 +155,7 @@ internal static class RunsCommands
                 var end = await RemoteRun.ReadEnd(folder, e);
                 Console.WriteLine(end.State == RunSummary.Completed
                     ? $"run {folder.Name} is completed: 'show {folder.Path}' prints its result"
-                    : $"{end.State} after step {end.Step} of {end.Stage}; go on with: resume {folder.Path}");
+                    : $"{end.State} after step {end.Step} of {end.Stage}; go on with: {PastedCommand.Of("resume", folder.Path)}");
                 return end.State == RunSummary.Completed ? RunExecutor.Succeeded : RunExecutor.Cancelled;
             }
         });

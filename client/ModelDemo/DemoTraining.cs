@@ -63,7 +63,7 @@ internal sealed class DemoTraining(DemoFolder folder, ExerciseMaker maker)
     {
         var stage = Plan.StageOf(name);
         var taken = (steps ?? stage.Steps) * Math.Max(stage.Prompts, Math.Max(stage.PolicyExamples, stage.JudgePairs));
-        return maker.Make(taken + taken / 8 + 2, folder.SeedOf(phase), name == DemoPlan.SelfJudging ? ExerciseKinds.Brief
-            : ExerciseKinds.Trained);
+        return maker.Make(taken + taken / 8 + 2, folder.SeedOf(phase),
+            name switch { DemoPlan.Jsft => ExerciseKinds.Trained, DemoPlan.Dpo => ExerciseKinds.Short, _ => ExerciseKinds.Brief });
     }
 }

@@ -10,10 +10,10 @@ stages:
   - name: DPO
     method: dpo
     adapter: {r: 16, alpha: 32, targets: all-linear}
-    steps: 90
+    steps: 120
     prompts: 12
-    loss: {kind: sigmoid, beta: 0.1, nll_weight: 0.5}
-    learning_rate: 6e-4
+    loss: {kind: sigmoid, beta: 0.1, nll_weight: 0.3}
+    learning_rate: 7e-4
     schedule: cosine
     warmup: 0.1
     optimizer: {max_tokens_per_batch: 2048, beta2: 0.98, share_prefixes: true}

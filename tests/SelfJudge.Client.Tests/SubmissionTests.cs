@@ -147,7 +147,7 @@ public sealed class SubmissionTests : IDisposable
     {
         _cluster.Fails = 1;
         var error = await Assert.ThrowsAsync<UserError>(() => Of().Run(_cluster.Grains, 0, _ => { }, CancellationToken.None));
-        Assert.Equal($"prompt 1 failed: no room\nthe 1 before it are in {File}; the same command goes on from there", error.Message);
+        Assert.Equal($"prompt 1 failed: no room\nthe 1 before it are in {File}; run the same command to continue", error.Message);
         Assert.Single(Of().ReadDone());
     }
 

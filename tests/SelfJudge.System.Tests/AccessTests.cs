@@ -87,14 +87,14 @@ public sealed class AccessTests : IDisposable
         foreach (var run in new[] { _others["run"], _folder["runs/out/run"] })
         {
             var refused = await _folder.Client("train", "--recipe", "smoke", "--out", run, "--cluster", silo.Gateway);
-            Assert.Equal((1, $"the run's folder: {run} is outside of where this silo lets callers name anything: put it below "
+            Assert.Equal((1, $"the run's folder: {run} is outside the folders that this silo allows: put it below "
                 + $"{_folder["runs"]}\n"), (refused.ExitCode, refused.Errors));
         }
         var prompts = _folder.Write("prompts.jsonl", """{"prompt": "where does the dog live ?"}""");
         var answered = await Submit(TestData.Path("llama"));
         Assert.True(answered.ExitCode == 0, answered.ToString());
         var outside = await Submit(TestData.Path("llama3"));
-        Assert.StartsWith($"the model: {TestData.Path("llama3")} is outside of ", outside.Errors, StringComparison.Ordinal);
+        Assert.StartsWith($"the model: {TestData.Path("llama3")} is outside the folders ", outside.Errors, StringComparison.Ordinal);
 
         Task<Ended> Submit(string model) => _folder.Client("submit", prompts, "--model", model, "--template", "plain", "--samples", "2",
             "--max-new-tokens", "4", "--out", _folder[$"{Path.GetFileName(model)}.jsonl"], "--cluster", silo.Gateway);

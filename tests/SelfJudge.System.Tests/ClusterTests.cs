@@ -84,7 +84,7 @@ public sealed class ClusterTests(UninterruptedRun uninterrupted) : IDisposable
         var told = await client.End();
         Assert.True(told.ExitCode == 1, told.ToString());
         // Before it, that a step takes four prompts where the file has one.
-        Assert.StartsWith("the cluster answers no more: ", told.Errors.Split('\n')[1], StringComparison.Ordinal);
+        Assert.StartsWith("the cluster no longer answers: ", told.Errors.Split('\n')[1], StringComparison.Ordinal);
         Assert.DoesNotContain("   at ", told.Errors, StringComparison.Ordinal);
     }
 

@@ -73,7 +73,7 @@ public sealed class PagesTests : IDisposable
         Assert.Equal(run, (string)Assert.Single(JsonNode.Parse(await Get(Ann, "api/runs"))!.AsArray())!["run"]!);
 
         (status, text) = await Post(Bob, "runs", New("second"));
-        Assert.Equal((HttpStatusCode.Forbidden, $"bob may have 1 runs under way at once, and has them: {run}\n"), (status, text));
+        Assert.Equal((HttpStatusCode.Forbidden, $"bob has reached the limit of 1 concurrent runs: {run}\n"), (status, text));
         (status, text) = await Post(Joe, "runs", New("third"));
         Assert.Equal((HttpStatusCode.Forbidden, "joe may have 199 prompts under way at once, and with this run would have 200\n"),
             (status, text));

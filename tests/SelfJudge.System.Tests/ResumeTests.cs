@@ -77,7 +77,7 @@ public sealed class ResumeTests(UninterruptedRun uninterrupted) : IDisposable
         Assert.Matches(
             $"^the run failed: no checkpoint in {Path.Combine(Run, "checkpoints")} can be used: "
                 + $"{string.Join("; ", steps.Select(Damaged))}\n" +
-            $"what it made is in {Run}; once the cause is mended, go on with: resume {Run}\n$", resumed.Errors);
+            $"what it made is in {Run}; fix the cause, then go on with: selfjudge resume {Run}\n$", resumed.Errors);
     }
 
     private string Checkpoint(int step) => Path.Combine(Run, "checkpoints", $"step-{step}.safetensors");

@@ -37,9 +37,10 @@ public sealed class RunsCommandTests(UninterruptedRun uninterrupted) : IDisposab
         var stopped = await running.End();
         var watched = await watching.End();
         Assert.Equal((3, 3), (stopped.ExitCode, watched.ExitCode));
-        Assert.EndsWith($"cancelled after step {step} of Self-Judge; go on with: resume {Run}\n", stopped.Output, StringComparison.Ordinal);
+        Assert.EndsWith($"cancelled after step {step} of Self-Judge; go on with: selfjudge resume {Run}\n", stopped.Output,
+            StringComparison.Ordinal);
         // Who follows hears it of the run, or, when its process was faster to end, of the run's folder.
-        Assert.Matches($"(cancelled|stopped) after step {step} of Self-Judge; go on with: resume {Run}\n$", watched.Output);
+        Assert.Matches($"(cancelled|stopped) after step {step} of Self-Judge; go on with: selfjudge resume {Run}\n$", watched.Output);
 
         Assert.DoesNotMatch("Self-Judge .* response loss", stopped.Output);
 
@@ -67,7 +68,8 @@ public sealed class RunsCommandTests(UninterruptedRun uninterrupted) : IDisposab
         var step = SmallRun.NewestCheckpoint(Run);
         Assert.Matches($"\nstopping at the end of step {step} of JSFT; press Ctrl-C again to end at once: checkpoint step-{step - 1} is "
             + $"on disk\n", ended.Output);
-        Assert.EndsWith($"\ncancelled after step {step} of JSFT; go on with: resume {Run}\n", ended.Output, StringComparison.Ordinal);
+        Assert.EndsWith($"\ncancelled after step {step} of JSFT; go on with: selfjudge resume {Run}\n", ended.Output,
+            StringComparison.Ordinal);
         Assert.Equal(Enumerable.Range(1, step), SmallRun.Metrics(Run).Select(r => (int)r["run_step"]!));
     }
 

@@ -46,7 +46,8 @@ public sealed class TerminationTests : IDisposable
         var ended = await running.End();
         Assert.True(ended.ExitCode == 3, ended.ToString());
         var step = SmallRun.NewestCheckpoint(Run);
-        Assert.EndsWith($"\ncancelled after step {step} of JSFT; go on with: resume {Run}\n", ended.Output, StringComparison.Ordinal);
+        Assert.EndsWith($"\ncancelled after step {step} of JSFT; go on with: selfjudge resume {Run}\n", ended.Output,
+            StringComparison.Ordinal);
         Assert.Equal(Enumerable.Range(1, step), SmallRun.Metrics(Run).Select(r => (int)r["run_step"]!));
     }
 

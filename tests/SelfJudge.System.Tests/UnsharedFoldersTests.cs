@@ -53,7 +53,7 @@ public sealed class UnsharedFoldersTests(UninterruptedRun uninterrupted) : IDisp
         {
             var cancelled = await _folder.Client("cancel", "run", "--cluster", cluster);
             Assert.True(cancelled.ExitCode == 0, cancelled.ToString());
-            Assert.EndsWith($"cancelled; go on with: resume {Run}\n", (await client.End()).Output, StringComparison.Ordinal);
+            Assert.EndsWith($"cancelled; go on with: selfjudge resume {Run}\n", (await client.End()).Output, StringComparison.Ordinal);
             return;
         }
         await using var second = await Silo.Start(_folder, [.. redis.Cluster("ours"), "--model-host", "seeing"]);

@@ -61,7 +61,7 @@ internal sealed class Submission(IReadOnlyList<IReadOnlyList<Turn>> prompts, Sub
             catch (Exception e) when (e is not OperationCanceledException)
             {
                 throw new UserError($"prompt {index} failed: {e.Message}\nthe "
-                    + $"{index} before it are in {output}; the same command goes on from there");
+                    + $"{index} before it are in {output}; run the same command to continue");
             }
             await file.WriteLineAsync((result with { Id = Ids.ElementAtOrDefault(index) }).ToJson());
             await file.FlushAsync(cancellation);

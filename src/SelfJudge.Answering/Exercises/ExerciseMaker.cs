@@ -12,6 +12,10 @@ internal enum ExerciseKinds
     /// <summary>Of the trained kinds, with answers of every length.</summary>
     Trained,
 
+    /// <summary>The same with mostly shorter answers, for a preference loss: it learns from the few tokens in which a pair differs, and
+    /// pays for all the others.</summary>
+    Short,
+
     /// <summary>Of the trained kinds, and none that asks for hundreds of words: for samples, which are paid for by the token.</summary>
     Brief,
 
@@ -23,6 +27,7 @@ internal enum ExerciseKinds
 internal sealed class ExerciseMaker
 {
     private const double EchoShare = 0.08, LoopShare = 0.12, WholeShare = 0.08, LongShare = 0.03, AsideShare = 0.25;
+    private const double ShortShare = 0.85, ParrotShare = 0.06;
     private const int MostAttempts = 1000, AttemptsAtKinds = 25;
 
     // People say more than their request, and the instruction has to be found among it.
@@ -84,10 +89,10 @@ internal sealed class ExerciseMaker
 
     private Exercise? Try(int key, ExerciseKinds kinds, CounterRandom random, CounterRandom ofKinds)
     {
-        var isLong = kinds == ExerciseKinds.Trained && ofKinds.Chance(LongShare);
+        var isLong = kinds is ExerciseKinds.Trained or ExerciseKinds.Short && ofKinds.Chance(LongShare);
         var echoes = kinds != ExerciseKinds.Unseen && ofKinds.Chance(EchoShare);
         var instructions = kinds == ExerciseKinds.Unseen ? 1 : ofKinds.Pick([1, 1, 2, 2, 3]);
-        var draft = Excerpt(random, isLong);
+        var draft = Excerpt(random, isLong, kinds == ExerciseKinds.Short && random.Chance(ShortShare));
         if (Prose.Keywords(draft.Text).Count == 0)
             return null;
         var all = Groups(draft, random, kinds, isLong).SelectMany((group, i) => group.Select(draw => (Group: i, draw))).ToList();
@@ -105,6 +110,9 @@ internal sealed class ExerciseMaker
         string Edited(string text, Rule? missed) => rules.Aggregate(text, (t, rule) => rule == missed ? rule.Miss(t) : rule.Keep(t));
         var chosen = Edited(draft.Text, null);
         var rejected = ofKinds.Chance(LoopShare) ? Edited(Looped(draft.Text, random), null) : Edited(draft.Text, random.Pick(rules));
+        // A model that has learned to repeat a request tends to do so unasked.
+        if (kinds == ExerciseKinds.Short && !echoes && ofKinds.Chance(ParrotShare))
+            rejected = $"{draft.Request}\n\n{rejected}";
         // An edit that removes sentences may leave nothing for the others to decorate.
         var hasContent = rules.TrueForAll(r => r.Keep(draft.Text).Length > 0 && r.Miss(draft.Text).Length > 0);
         return hasContent && SamplePairs.Faults(question, chosen) == 0 && SamplePairs.Faults(question, rejected) > 0
@@ -113,13 +121,14 @@ internal sealed class ExerciseMaker
 
     // Most are short, where an instruction decides much of the text. Whole ones keep long answers alive, and the longest go on with
     // other answers on their topic.
-    private Draft Excerpt(CounterRandom random, bool isLong)
+    private Draft Excerpt(CounterRandom random, bool isLong, bool isShort)
     {
         var draft = random.Pick(_drafts);
         var sentences = _byTopic[draft.Topic].Where(d => d != draft).Prepend(draft).SelectMany(d => Prose.Sentences(d.Text + "\n\n"))
             .ToList();
         var whole = Prose.Sentences(draft.Text).Count;
-        var taken = isLong ? 10 + random.Below(16) : random.Chance(WholeShare) ? whole : Math.Min(whole, 2 + random.Below(4));
+        var taken = isLong ? 10 + random.Below(16) : isShort ? Math.Min(whole, 1 + random.Below(3))
+            : random.Chance(WholeShare) ? whole : Math.Min(whole, 2 + random.Below(4));
         var sequel = sentences.Skip(taken).Concat(sentences).Take(2);
         return draft with { Text = Prose.Joined(sentences.Take(taken)), Sequel = Prose.Joined(sequel) };
     }

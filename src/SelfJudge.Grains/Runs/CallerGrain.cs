@@ -47,8 +47,8 @@ public sealed class CallerGrain([PersistentState("caller")] IPersistentState<Cal
             if (await IsUnderWay(run))
                 throw new UnauthorizedAccessException($"run {run} is under way, and somebody else has begun it");
             if (mine.Count >= quota.Runs)
-                throw new UnauthorizedAccessException($"{this.GetPrimaryKeyString()} may have {quota.Runs} runs under way at once, and has "
-                    + $"them: {string.Join(", ", mine.Keys)}");
+                throw new UnauthorizedAccessException($"{this.GetPrimaryKeyString()} has reached the limit of {quota.Runs} concurrent "
+                    + $"runs: {string.Join(", ", mine.Keys)}");
             if (quota.Prompts is { } most)
             {
                 var told = $"{this.GetPrimaryKeyString()} may have {most} prompts under way at once";

@@ -74,7 +74,7 @@ public static class RunMarker
                 + $"made it, or name another folder");
         if (content.Selfjudge != kind)
             throw new RunFolderException(
-                $"{folder.Path} holds {Named(content.Selfjudge)}, and is to hold {Named(kind)}: name another folder");
+                $"{folder.Path} holds {Named(content.Selfjudge)}, not {Named(kind)}: name another folder");
     }
 
     private static IEnumerable<string> Strangers(RunFolder folder) => !Directory.Exists(folder.Path) ? []

@@ -69,8 +69,8 @@ internal static class JsonLines
         catch (Exception e) when (e is JsonException or InvalidOperationException) // InvalidOperationException: a text that is not UTF-8
         {
             throw new InvalidDataException(
-                $"{path}:{number}: the line was damaged after it was written ({e.Message}); put the file back from a copy, or take the "
-                + $"line out and go on without what it said");
+                $"{path}:{number}: the line was damaged after it was written ({e.Message}); restore the file from a copy, or delete "
+                + "that line");
         }
     }
 

@@ -36,8 +36,7 @@ public sealed record SampleRow
         };
 }
 
-/// <summary>Every rewarded response with its lineage; what ReST gathers, it learns from here. A resumed run drops what is ahead of its
-/// checkpoint.</summary>
+/// <summary>Logs every rewarded response with its lineage. ReST learns from the samples that it gathered here.</summary>
 public sealed class SampleLog : IDisposable
 {
     private static readonly JsonSerializerOptions Json = new()

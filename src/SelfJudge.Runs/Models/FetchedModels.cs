@@ -39,7 +39,7 @@ public sealed class FetchedModels(string temporary, TimeProvider time) : IDispos
             return copy;
         lock (_lock)
             _copies.Remove(files.Hash);
-        throw new IOException($"what came of the model {folder} is not what the run has there: it was changed, or damaged on its way");
+        throw new IOException($"the fetched model {folder} differs from the run's: it was changed, or damaged in transfer");
     }
 
     /// <summary>Deletes the folders that killed processes have left.</summary>

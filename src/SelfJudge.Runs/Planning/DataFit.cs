@@ -31,8 +31,8 @@ public static class DataFit
             void Compare(string key, int asked, int there, string what)
             {
                 if (asked > there && there > 0)
-                    notes.Add(new FitNote($"{stage.Name}: a step takes {asked:N0} {what} ({key}), and the data has {there:N0}: the same "
-                        + $"come again within a step", true));
+                    notes.Add(new FitNote($"{stage.Name}: a step takes {asked:N0} {what} ({key}), and the data has {there:N0}: "
+                        + "examples repeat within a step", true));
             }
             if (stage.Spec.IsRollout)
                 Compare("prompts", stage.Prompts, data.PromptCount ?? int.MaxValue, "prompts");
@@ -81,8 +81,7 @@ public static class DataFit
                     lengths.Truncated > WarnAbove * lengths.Count));
             if (lengths.LastAnswerOnly > 0)
                 notes.Add(new FitNote($"{Share(lengths.LastAnswerOnly, lengths.Count)} of the examples{of} have several answers, and the "
-                    + $"last one alone is learned: {encoder.Dialogue.Name} writes what stands before an answer anew when a dialogue goes "
-                    + "on", true));
+                    + $"last one alone is learned: {encoder.Dialogue.Name} rewrites earlier turns as a dialogue grows", true));
         }
         foreach (var (name, rationale) in stages.Where(s => s.JudgePairs > 0)
             .SelectMany(s => recipe.TemplatesOf(s).Select(t => (t, s.Rationale))).Distinct())

@@ -51,10 +51,10 @@ internal static class RunHealth
         if (Ends("rewards/margins") is { IsTrend: true } margin)
             yield return Value("reward margin, chosen − rejected, rise", margin.Last - margin.First, "above 0", v => v > 0);
         if (Ends("logps/chosen") is { IsTrend: true } chosen)
-            yield return Value("log-probability of chosen responses, fall as a share of it",
+            yield return Value("relative fall in the chosen responses' log-probability",
                 (chosen.First - chosen.Last) / Math.Abs(chosen.First), $"at most {MostFall:0.###}", v => v <= MostFall);
         if (Ends("objective/entropy") is { IsTrend: true } entropy)
-            yield return Value("entropy of the policy, share of what it was that is left", entropy.Last / entropy.First,
+            yield return Value("share of the policy's initial entropy that remains", entropy.Last / entropy.First,
                 $"at least {LeastEntropy:0.###}", v => v >= LeastEntropy);
 
         HealthValue Value(string measure, double value, string healthy, Func<double, bool> isHealthy) =>

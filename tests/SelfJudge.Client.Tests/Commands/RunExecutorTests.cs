@@ -24,14 +24,15 @@ public sealed class RunExecutorTests : IDisposable
     public async Task A_cancelled_run_ends_with_three_and_says_how_to_go_on()
     {
         Assert.Equal(3, await Follow(new TestStatus.Run(TestStatus.Of(RunState.Cancelled, "JSFT", 4, 9))));
-        Assert.Equal($"cancelled after step 4 of JSFT; go on with: resume {_folder.Path}", _printed.Lines[^1]);
+        Assert.Equal($"cancelled after step 4 of JSFT; go on with: selfjudge resume {_folder.Path}", _printed.Lines[^1]);
     }
 
     [Fact]
     public async Task A_failed_run_ends_with_one_and_says_whether_to_resume_it()
     {
         Assert.Equal(1, await Follow(new TestStatus.Run(TestStatus.Of(RunState.Failed, "JSFT", 4, 9, "the disk is full"))));
-        Assert.Equal($"the run failed: the disk is full\nwhat it made is in {_folder.Path}; once the cause is mended, go on with: resume "
+        Assert.Equal($"the run failed: the disk is full\nwhat it made is in {_folder.Path}; fix the cause, then go on with: selfjudge "
+            + $"resume "
             + $"{_folder.Path}\n", _printed.Errors);
     }
 

@@ -96,8 +96,8 @@ public sealed class CallersRootsTests : IDisposable
         }, _folder.In("runs/new")));
         Ask("https://judge.example/v1", key);
         Ask("https://thief.example/v1", null);
-        AssertRefused("recipe: judge.endpoints: chat: this silo sends what", () => Ask("https://thief.example/v1", key));
-        AssertRefused("recipe: judge.endpoints: chat: this silo sends what", () => Ask("https://thief.example/v1", "PATH"));
+        AssertRefused($"recipe: judge.endpoints: chat: this silo sends {key} only", () => Ask("https://thief.example/v1", key));
+        AssertRefused("recipe: judge.endpoints: chat: this silo sends PATH only", () => Ask("https://thief.example/v1", "PATH"));
     }
 
     private static void AssertRefused(string? beginning, Action check)

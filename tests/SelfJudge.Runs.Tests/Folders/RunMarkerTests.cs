@@ -67,7 +67,7 @@ public sealed class RunMarkerTests : IDisposable
     public void A_folder_of_runs_is_no_run()
     {
         RunMarker.Claim(Folder, RunMarker.Runs);
-        Assert.Equal($"{Folder.Path} holds a folder of runs, and is to hold a run: name another folder",
+        Assert.Equal($"{Folder.Path} holds a folder of runs, not a run: name another folder",
             Assert.Throws<RunFolderException>(() => RunMarker.Claim(Folder, RunMarker.Run)).Message);
     }
 

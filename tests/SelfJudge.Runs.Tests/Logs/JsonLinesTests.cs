@@ -37,7 +37,7 @@ public sealed class JsonLinesTests : IDisposable
         File.WriteAllText(Log, content);
         var damage = Assert.Throws<InvalidDataException>(() => ReadLog());
         Assert.StartsWith($"{Log}:{line}: the line was damaged after it was written (", damage.Message, StringComparison.Ordinal);
-        Assert.EndsWith("; put the file back from a copy, or take the line out and go on without what it said", damage.Message,
+        Assert.EndsWith("; restore the file from a copy, or delete that line", damage.Message,
             StringComparison.Ordinal);
     }
 

@@ -67,7 +67,7 @@ public sealed class FetchedModelsTests : IDisposable
         var files = ModelFiles.Of(Theirs);
         var refused = await Assert.ThrowsAsync<IOException>(() => _fetched.Find(Ours, files, async (file, from) =>
             [.. (await Part(file, from)).Select(b => (byte)(b ^ 1))]));
-        Assert.Equal($"what came of the model {Ours} is not what the run has there: it was changed, or damaged on its way",
+        Assert.Equal($"the fetched model {Ours} differs from the run's: it was changed, or damaged in transfer",
             refused.Message);
         var copy = await Find();
         // Later too.

@@ -32,14 +32,14 @@ public sealed class DataFitTests : IDisposable
         var data = Pairs("yes", 30);
         Assert.Equal(
             [
-                "JSFT: a step takes 28 answers (policy_examples), and the data has 27: the same come again within a step",
-                "Judge: a step takes 50 judge pairs (judge_pairs), and the data has 27: the same come again within a step",
-                "DPO: a step takes 100,000 pairs (prompts), and the data has 27: the same come again within a step",
-                "Self-Judge: a step takes 32 prompts (prompts), and the data has 27: the same come again within a step",
+                "JSFT: a step takes 28 answers (policy_examples), and the data has 27: examples repeat within a step",
+                "Judge: a step takes 50 judge pairs (judge_pairs), and the data has 27: examples repeat within a step",
+                "DPO: a step takes 100,000 pairs (prompts), and the data has 27: examples repeat within a step",
+                "Self-Judge: a step takes 32 prompts (prompts), and the data has 27: examples repeat within a step",
             ], DataFit.Steps(recipe, data).Select(n => n.Text));
         Assert.All(DataFit.Steps(recipe, data), n => Assert.True(n.IsWarning));
         // The built-in world's prompts have no end.
-        Assert.Equal("DPO: a step takes 100,000 pairs (prompts), and the data has 60: the same come again within a step",
+        Assert.Equal("DPO: a step takes 100,000 pairs (prompts), and the data has 60: examples repeat within a step",
             Assert.Single(DataFit.Steps(recipe, new WorldTrainingData(60, 1))).Text);
     }
 

@@ -35,8 +35,8 @@ public sealed class RunHealthTests
             ("identical samples at the end, share of pairs", 0.375, "at most 0.333", false),
             ("steps that had a pair to learn from, share", 0.75, "at least 0.5", true), // 6 of 8
             ("reward margin, chosen − rejected, rise", 0.6, "above 0", true), // 0.75 − 0.15
-            ("log-probability of chosen responses, fall as a share of it", 0.2791, "at most 0.25", false), // (27.5 − 21.5) / 21.5
-            ("entropy of the policy, share of what it was that is left", 0.6757, "at least 0.5", true), // 0.625 / 0.925
+            ("relative fall in the chosen responses' log-probability", 0.2791, "at most 0.25", false), // (27.5 − 21.5) / 21.5
+            ("share of the policy's initial entropy that remains", 0.6757, "at least 0.5", true), // 0.625 / 0.925
         ], health.Select(h => (h.Measure, Math.Round(h.Value, 4), h.Healthy, h.IsHealthy)));
         Assert.All(health, h => Assert.Equal("Self-Judge", h.Stage)); // who samples nothing has no such figures
     }
