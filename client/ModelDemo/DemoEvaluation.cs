@@ -42,7 +42,7 @@ internal sealed class DemoEvaluation(DemoFolder folder, IReadOnlyList<DemoModel>
         List<DemoTable> tables =
         [
             await Measure(name, $"Held-out {name} prompts, trained kinds", Made(plan.HeldOutPrompts, ExerciseKinds.Brief), plan.Sampling,
-                m => m.IsJudge ? plan.Entrants : 1, ExamplesKept),
+                m => m.Name == DemoTraining.Last ? plan.Entrants : m.IsJudge ? 2 : 1, ExamplesKept),
             await Measure($"{name}-unseen", $"Held-out {name} prompts, kinds never trained", Made(plan.UnseenPrompts, ExerciseKinds.Unseen),
                 plan.Sampling,
                 _ => 1, ExamplesKept),

@@ -1,5 +1,5 @@
-# The second stage of 'demo --model', and its control: DPO on two versions of one answer. The few tokens that an
-# instruction decides are all that differs between them.
+# The second stage of 'demo --model': DPO on two versions of one answer. They differ only in the few tokens that an
+# instruction decides.
 name: instructions
 data: {pairs: pairs.jsonl}
 model: {path: model, dialogue_template: auto, max_length: 2048}

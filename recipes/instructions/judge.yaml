@@ -1,4 +1,4 @@
-# The third and fifth stage of 'demo --model': JSFT on pairs of the model's own samples, which a program sorted.
+# The fifth and seventh stage of 'demo --model': JSFT on pairs of the model's own samples, which a program sorted.
 # Edited pairs alone do not teach a judge to tell real samples apart.
 name: instructions
 data: {pairs: pairs.jsonl}
@@ -9,11 +9,12 @@ sampling: {temperature: 0.8, top_p: 0.9, max_new_tokens: 512}
 stages:
   - name: Judge
     method: jsft
-    steps: 48
-    policy_examples: 6
-    judge_pairs: 16
-    loss_weights: {response: 1, judge_token: 1, rationale: 0}
-    learning_rate: 1e-4
+    adapter: {r: 16, alpha: 32, targets: all-linear}
+    steps: 60
+    policy_examples: 3
+    judge_pairs: 10
+    loss_weights: {per_token: false, response: 1, judge_token: 1, rationale: 0}
+    learning_rate: 6e-4
     schedule: cosine
     warmup: 0.1
     optimizer: {max_tokens_per_batch: 2048, beta2: 0.98, share_prefixes: true}

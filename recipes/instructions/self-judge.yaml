@@ -1,4 +1,4 @@
-# The fourth stage of 'demo --model': on-policy DPO by the model's own judgment. No program checks its samples.
+# The sixth stage of 'demo --model': on-policy DPO by the model's own judgment. No program checks its samples.
 name: instructions
 data: {prompts: prompts.jsonl}
 model: {path: model, dialogue_template: auto, max_length: 2048}

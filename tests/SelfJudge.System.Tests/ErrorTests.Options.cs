@@ -40,7 +40,8 @@ public sealed partial class ErrorTests
     [InlineData("--recipe '': must not be empty", "train", "--recipe", "")]
     [InlineData("prompts '': must not be empty", "submit", "", "--out", "x")]
     [InlineData("tarin is not a command of 'selfjudge': known are demo, jsft, train, plan, submit, compare, evaluate, generate, chat, "
-        + "judge, score, convert, recipes, data, reproduce, certificates, cluster, ui, runs, show, watch, cancel, resume, tokenize, "
+        + "judge, score, convert, recipes, data, reproduce, certificates, cluster, ui, completion, runs, show, watch, cancel, resume, "
+            + "tokenize, "
         + "detokenize",
         "tarin", "--recipe", "x")]
     [InlineData("vali is not a command of 'selfjudge recipes': known are list, show, copy, validate, schema, explain",

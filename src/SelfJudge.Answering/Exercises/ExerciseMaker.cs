@@ -4,7 +4,11 @@ using SelfJudge.Preferences.Randomness;
 namespace SelfJudge.Answering.Exercises;
 
 /// <summary>A request with instructions, and two versions of one answer: one keeps them all, the other misses one or loops.</summary>
-internal sealed record Exercise(Question Question, string Chosen, string Rejected);
+internal sealed record Exercise(Question Question, string Chosen, string Rejected)
+{
+    /// <summary>The edits that made the chosen version, for any other plain text.</summary>
+    public Func<string, string> Keep { get; init; } = Rule.Unchanged;
+}
 
 /// <summary>Which exercises are made.</summary>
 internal enum ExerciseKinds
@@ -116,7 +120,7 @@ internal sealed class ExerciseMaker
         // An edit that removes sentences may leave nothing for the others to decorate.
         var hasContent = rules.TrueForAll(r => r.Keep(draft.Text).Length > 0 && r.Miss(draft.Text).Length > 0);
         return hasContent && SamplePairs.Faults(question, chosen) == 0 && SamplePairs.Faults(question, rejected) > 0
-            ? new Exercise(question, chosen, rejected) : null;
+            ? new Exercise(question, chosen, rejected) { Keep = text => Edited(text, null) } : null;
     }
 
     // Most are short, where an instruction decides much of the text. Whole ones keep long answers alive, and the longest go on with
