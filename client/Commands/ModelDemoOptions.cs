@@ -25,7 +25,7 @@ internal sealed class ModelDemoOptions
     private readonly Option<bool> _validation =
         new("--validation") { Description = "With --model: measure on validation prompts, to choose settings, and not on test prompts." };
     private readonly Option<string[]> _settings =
-        new("--set") { Description = "With --model: a key of JSFT, DPO, Repair, Judge or Self-Judge, as stages.DPO.steps=50." };
+        new("--set") { Description = "With --model: a key of the stage JSFT, DPO, Judge or Self-Judge, as stages.DPO.steps=50." };
 
     private Option[] All => [_model, _questions, _validation, _settings];
 

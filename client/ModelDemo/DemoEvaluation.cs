@@ -37,7 +37,7 @@ internal sealed class DemoEvaluation(DemoFolder folder, IReadOnlyList<DemoModel>
     public async Task<DemoResult> Run(ExerciseSplit split, IReadOnlyList<Question>? ifeval, IEnumerable<string> trainedKinds)
     {
         var (plan, name) = (folder.Plan, $"{split}".ToLowerInvariant());
-        var maker = await folder.Draft(split, plan.HeldOutPrompts);
+        var maker = await folder.Draft(split, plan.HeldOutPrompts / 2);
         List<Question> Made(int count, ExerciseKinds kinds) => [.. maker.Make(count, folder.SeedOf(name), kinds).Select(e => e.Question)];
         List<DemoTable> tables =
         [

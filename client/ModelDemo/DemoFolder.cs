@@ -80,10 +80,10 @@ internal sealed class DemoFolder(string root, DemoPlan plan, DeviceChoice device
 
     /// <summary>Runs a stage on exercises, of which Self-Judge is given the prompts alone. Returns its model as whole weights.</summary>
     /// <exception cref="UserError">The run failed.</exception>
-    public async Task<string> Train(string phase, string stage, string model, Func<IEnumerable<Exercise>> exercises)
+    public async Task<string> Train(string phase, string stage, string model, Func<IEnumerable<Exercise>> exercises, int? steps = null)
     {
         var run = new RunFolder(In(phase));
-        var recipe = File.Exists(run.Recipe) ? RecipeFile.LoadOfRun(run.Recipe) : NewRecipe(phase, stage, model, exercises());
+        var recipe = File.Exists(run.Recipe) ? RecipeFile.LoadOfRun(run.Recipe) : NewRecipe(phase, stage, model, exercises(), steps);
         cancellation.ThrowIfCancellationRequested();
         if (!File.Exists(run.Result)
             && await RunExecutor.Execute(recipe, run, null, device, verbose, cancellation, pages: pages)
@@ -108,12 +108,14 @@ internal sealed class DemoFolder(string root, DemoPlan plan, DeviceChoice device
 
     private SubmittedModel Resolve(string model) => NamedModel.Resolve(model, null, In("judge.yaml"));
 
-    private Recipe NewRecipe(string phase, string stage, string model, IEnumerable<Exercise> exercises)
+    private Recipe NewRecipe(string phase, string stage, string model, IEnumerable<Exercise> exercises, int? steps)
     {
         var (file, isOnPolicy) = (In($"data/{phase}.jsonl"), stage == DemoPlan.SelfJudging);
         var rows = exercises.Select(object (e) => isOnPolicy ? new { e.Question.Prompt } : new { e.Question.Prompt, e.Chosen, e.Rejected });
         AtomicFolder.WriteFile(file, string.Concat(rows.Select(row => JsonSerializer.Serialize(row, PromptResult.Json) + "\n")));
         List<string> settings = [.. plan.SettingsOf(stage), $"data.{(isOnPolicy ? "prompts" : "pairs")}={RunRecipe.Quoted(file)}"];
+        if (steps is not null)
+            settings.Add($"stages.{stage}.steps={steps}");
         Console.WriteLine($"\n{phase}");
         return RunRecipe.Load(DemoPlan.RecipeOf(stage), model, [], [In("judge.yaml")], settings).Recipe;
     }

@@ -11,27 +11,25 @@ namespace SelfJudge.Client.ModelDemo;
 /// <param name="Settings">Keys of its recipes' stages, as <c>stages.NAME.key=value</c>.</param>
 internal sealed record DemoPlan(string Model, ulong Seed, bool IsQuick, IReadOnlyList<string> Settings)
 {
-    public const string Jsft = "JSFT", Dpo = "DPO", Repair = "Repair", Judge = "Judge", SelfJudging = "Self-Judge";
+    public const string Jsft = "JSFT", Dpo = "DPO", Judge = "Judge", SelfJudging = "Self-Judge";
 
-    private static readonly string[] Stages = [Jsft, Dpo, Repair, Judge, SelfJudging];
+    private static readonly string[] Stages = [Jsft, Dpo, Judge, SelfJudging];
 
     public int Drafts => IsQuick ? 16 : 520;
-    public int RepairedPrompts => IsQuick ? 12 : 800;
-    public int SampledPrompts => IsQuick ? 16 : 500;
-    public int HeldOutPrompts => IsQuick ? 6 : 200;
-    public int UnseenPrompts => IsQuick ? 2 : 40;
+    public int SampledPrompts => IsQuick ? 16 : 320;
+    public int HeldOutPrompts => IsQuick ? 6 : 150;
+    public int UnseenPrompts => IsQuick ? 2 : 30;
     public int Entrants => IsQuick ? 2 : 8;
     public SamplingOptions DraftSampling => new(Temperature: 0.7, MaxNewTokens: IsQuick ? 80 : 192);
-    public SamplingOptions RepairSampling => new(Temperature: 0, MaxNewTokens: IsQuick ? 80 : 176);
-    public SamplingOptions Sampling => new(Temperature: 0.7, MaxNewTokens: IsQuick ? 80 : 256);
+    public SamplingOptions Sampling => new(Temperature: 0.7, MaxNewTokens: IsQuick ? 80 : 192);
 
     public static string RecipeOf(string stage) => ShippedRecipes.PathOf($"instructions/{stage.ToLowerInvariant()}");
 
     /// <summary>What is put on top of a stage's recipe.</summary>
     public IEnumerable<string> SettingsOf(string stage)
     {
-        string[] small = stage is Jsft or Judge ? ["steps=4", "policy_examples=4", "judge_pairs=1"]
-            : stage is Repair ? ["prompts=4"] : ["steps=2", "prompts=2"];
+        string[] small = stage is Jsft ? ["steps=4", "policy_examples=4", "judge_pairs=1"]
+            : stage is Judge ? ["policy_examples=2", "judge_pairs=4"] : ["steps=2", "prompts=2"];
         string[] quick = ["judge.held_out_pairs=2", $"sampling.max_new_tokens={Sampling.MaxNewTokens}",
             .. small.Select(key => $"stages.{stage}.{key}")];
         return [$"seed={Seed}", .. IsQuick ? quick : [], .. Settings.Where(s => IsOf(s, stage))];
@@ -46,9 +44,8 @@ internal sealed record DemoPlan(string Model, ulong Seed, bool IsQuick, IReadOnl
     {
         if (Settings.FirstOrDefault(s => !Stages.Any(stage => IsOf(s, stage))) is { } stray)
             throw new UserError($"--set {stray}: write stages.NAME.key=value, where NAME is one of {string.Join(", ", Stages)}");
-        if (Stages.Except([Repair]).Select(StageOf).FirstOrDefault(s => s.Steps == 0) is { } open)
+        if (Stages.Select(StageOf).FirstOrDefault(s => s.Steps == 0 && s.Name != Judge) is { } open)
             throw new UserError($"--set: the demo makes as much data as a stage takes, so give {open.Name} steps in place of epochs");
-        _ = StageOf(Repair);
     }
 
     private static bool IsOf(string setting, string stage) => setting.StartsWith($"stages.{stage}.", StringComparison.Ordinal);

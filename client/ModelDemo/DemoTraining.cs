@@ -11,9 +11,9 @@ internal sealed record DemoModel(string Name, string Folder, double Seconds, boo
 /// <summary>The stages of <c>demo --model</c>, in order. All their data is made of the model's own answers.</summary>
 internal sealed class DemoTraining(DemoFolder folder, ExerciseMaker maker)
 {
-    public const string Start = "start", Control = "control", Last = "7-judge";
+    public const string Start = "start", Control = "control", Last = "5-judge";
 
-    private const int SamplesToSort = 4, FewestPairs = 4;
+    private const int SamplesToSort = 4;
 
     private DemoPlan Plan => folder.Plan;
 
@@ -26,36 +26,22 @@ internal sealed class DemoTraining(DemoFolder folder, ExerciseMaker maker)
         var start = new DemoModel(Start, Plan.Model, folder.SecondsOf("drafts-train"));
         var jsft = await OnExercises("1-jsft", DemoPlan.Jsft, start);
         var dpo = await OnExercises("2-dpo", DemoPlan.Dpo, jsft);
-        // The second round finds the faults that the first has left or brought.
-        var once = await OnRepairs("3-repair", dpo, Plan.RepairedPrompts);
-        var repaired = await OnRepairs("4-repair", once, Plan.RepairedPrompts);
-        var judge = await OnOwnSamples("5-judge", repaired);
-        var aligned = await OnExercises("6-self-judge", DemoPlan.SelfJudging, judge) with { IsJudge = true };
+        var judge = await OnOwnSamples("3-judge", dpo, Plan.SampledPrompts);
+        var aligned = await OnExercises("4-self-judge", DemoPlan.SelfJudging, judge) with { IsJudge = true };
         // The judge ages as the policy moves.
-        var last = await OnOwnSamples(Last, aligned);
+        var last = await OnOwnSamples(Last, aligned, Plan.SampledPrompts / 2);
         // The control goes on with the program's pairs for as long as the three stages with a judge took.
-        var share = Plan.IsQuick ? 1 : (judge.Seconds + aligned.Seconds + last.Seconds) / repaired.Seconds;
-        var control = await OnRepairs(Control, repaired, (int)Math.Ceiling(share * Plan.RepairedPrompts));
-        return [start, jsft, dpo, once, repaired, judge, aligned, last, control];
+        var steps = Plan.StageOf(DemoPlan.Dpo).Steps * (judge.Seconds + aligned.Seconds + last.Seconds) / dpo.Seconds;
+        var control = await OnExercises(Control, DemoPlan.Dpo, dpo, Plan.IsQuick ? null : (int)Math.Ceiling(steps));
+        return [start, jsft, dpo, judge, aligned, last, control];
     }
 
-    private async Task<DemoModel> OnExercises(string phase, string stage, DemoModel from) =>
-        new(phase, await folder.Train(phase, stage, from.Folder, () => Exercises(phase, stage)), folder.StepSecondsOf(phase));
+    private async Task<DemoModel> OnExercises(string phase, string stage, DemoModel from, int? steps = null) =>
+        new(phase, await folder.Train(phase, stage, from.Folder, () => Exercises(phase, stage, steps), steps), folder.StepSecondsOf(phase));
 
-    private async Task<DemoModel> OnRepairs(string phase, DemoModel from, int prompts)
+    private async Task<DemoModel> OnOwnSamples(string phase, DemoModel from, int prompts)
     {
-        var (exercises, answering) = (maker.Make(prompts, folder.SeedOf(phase), ExerciseKinds.Brief), $"{phase}-answers");
-        var answers = await folder.Answer(answering, from.Folder, [.. exercises.Select(e => e.Question)], Plan.RepairSampling, 1,
-            isJudged: false);
-        List<Exercise> pairs = [.. exercises.Zip(answers, (e, a) => Repair.Of(e, a.Completions[0])).OfType<Exercise>()];
-        // A model that makes hardly any fault leaves too few pairs for a run, and goes on with the edited ones.
-        var model = await folder.Train(phase, DemoPlan.Repair, from.Folder, () => pairs.Count < FewestPairs ? exercises : pairs);
-        return new DemoModel(phase, model, folder.SecondsOf(answering) + folder.StepSecondsOf(phase));
-    }
-
-    private async Task<DemoModel> OnOwnSamples(string phase, DemoModel from)
-    {
-        var (exercises, sampling) = (maker.Make(Plan.SampledPrompts, folder.SeedOf(phase), ExerciseKinds.Brief), $"{phase}-samples");
+        var (exercises, sampling) = (maker.Make(prompts, folder.SeedOf(phase), ExerciseKinds.Brief), $"{phase}-samples");
         var answers = await folder.Answer(sampling, from.Folder, [.. exercises.Select(e => e.Question)], Plan.Sampling, SamplesToSort,
             isJudged: false);
         var pairs = exercises.Zip(answers).SelectMany(p => SamplePairs.Of(p.First.Question, p.Second)).ToList();
@@ -73,11 +59,11 @@ internal sealed class DemoTraining(DemoFolder folder, ExerciseMaker maker)
     }
 
     // So many that none comes twice, though a run holds a tenth out.
-    private IReadOnlyList<Exercise> Exercises(string phase, string name)
+    private IReadOnlyList<Exercise> Exercises(string phase, string name, int? steps = null)
     {
         var stage = Plan.StageOf(name);
-        var taken = stage.Steps * Math.Max(stage.Prompts, Math.Max(stage.PolicyExamples, stage.JudgePairs));
+        var taken = (steps ?? stage.Steps) * Math.Max(stage.Prompts, Math.Max(stage.PolicyExamples, stage.JudgePairs));
         return maker.Make(taken + taken / 8 + 2, folder.SeedOf(phase),
-            name switch { DemoPlan.Jsft => ExerciseKinds.Trained, DemoPlan.Dpo => ExerciseKinds.Short, _ => ExerciseKinds.Brief });
+            name == DemoPlan.SelfJudging ? ExerciseKinds.Brief : ExerciseKinds.Trained);
     }
 }

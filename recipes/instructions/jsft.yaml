@@ -9,13 +9,13 @@ stages:
   - name: JSFT
     method: jsft
     adapter: {r: 16, alpha: 32, targets: all-linear}
-    steps: 96
-    policy_examples: 14
+    steps: 150
+    policy_examples: 28
     judge_pairs: 1
     loss_weights: {per_token: false, response: 1, judge_token: 0.05, rationale: 0}
     learning_rate: 1.5e-3
     schedule: cosine
-    warmup: 0.1
+    warmup: 0.05
     optimizer: {max_tokens_per_batch: 2048, beta2: 0.98, share_prefixes: true}
     checkpoint_every: 20
     evaluate: false

@@ -44,15 +44,15 @@ public sealed class InstructionTests : IDisposable
         string[] command = ["demo", "--model", TestData.Path("llama"), "--quick", "--questions", Questions(), "--out", "demo"];
         await using (var first = _folder.StartClient(command))
         {
-            await first.Until(() => File.Exists(_folder["demo/3-repair/recipe.yaml"]), "the third stage");
+            await first.Until(() => File.Exists(_folder["demo/3-judge/recipe.yaml"]), "the third stage");
             await first.Kill();
         }
         Assert.DoesNotContain("run 2-dpo", await Succeed(command));
         var figures = JsonElement.Parse(File.ReadAllText(_folder["demo/figures.json"]));
-        Assert.Equal([12, 9, 10], figures.GetProperty("tables").EnumerateArray().Select(t => t.GetProperty("rows").GetArrayLength()));
-        Assert.Distinct(figures.GetProperty("costs").EnumerateArray().Where(c => c.GetProperty("model").GetString() != "6-self-judge")
+        Assert.Equal([10, 7, 8], figures.GetProperty("tables").EnumerateArray().Select(t => t.GetProperty("rows").GetArrayLength()));
+        Assert.Distinct(figures.GetProperty("costs").EnumerateArray().Where(c => c.GetProperty("model").GetString() != "4-self-judge")
             .Select(c => c.GetProperty("text_loss").GetDouble())); // a judge at chance may give Self-Judge nothing to learn
-        Assert.DoesNotContain("chosen", File.ReadAllText(_folder["demo/data/6-self-judge.jsonl"]));
+        Assert.DoesNotContain("chosen", File.ReadAllText(_folder["demo/data/4-self-judge.jsonl"]));
         Assert.DoesNotContain("Zanzibar", File.ReadAllText(_folder["demo/report.html"]));
         Assert.Contains("holds a demo with another", (await _folder.Client([.. command, "--seed", "2"])).Errors);
     }

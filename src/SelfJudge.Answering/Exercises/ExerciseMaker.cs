@@ -3,22 +3,15 @@ using SelfJudge.Preferences.Randomness;
 
 namespace SelfJudge.Answering.Exercises;
 
-/// <summary>A request with instructions, and two versions of one answer: one keeps them all, the other misses one or loops.</summary>
-internal sealed record Exercise(Question Question, string Chosen, string Rejected)
-{
-    /// <summary>The edits that made the chosen version, for any other plain text.</summary>
-    public Func<string, string> Keep { get; init; } = Rule.Unchanged;
-}
+/// <summary>A request with instructions, and two versions of one answer: one keeps them all, and the other misses one,
+/// loops, or keeps one that was not given.</summary>
+internal sealed record Exercise(Question Question, string Chosen, string Rejected);
 
 /// <summary>Which exercises are made.</summary>
 internal enum ExerciseKinds
 {
     /// <summary>Of the trained kinds, with answers of every length.</summary>
     Trained,
-
-    /// <summary>The same with mostly shorter answers, for a preference loss: it learns from the few tokens in which a pair differs, and
-    /// pays for all the others.</summary>
-    Short,
 
     /// <summary>Of the trained kinds, and none that asks for hundreds of words: for samples, which are paid for by the token.</summary>
     Brief,
@@ -30,9 +23,12 @@ internal enum ExerciseKinds
 /// <summary>Makes exercises out of a model's own answers. Every version is checked, so an edit that fails makes no exercise.</summary>
 internal sealed class ExerciseMaker
 {
-    private const double EchoShare = 0.08, LoopShare = 0.12, WholeShare = 0.08, LongShare = 0.03, AsideShare = 0.25;
-    private const double ShortShare = 0.85, ParrotShare = 0.06;
-    private const int MostAttempts = 1000, AttemptsAtKinds = 25;
+    private const double EchoShare = 0.07, LoopShare = 0.08, UnaskedShare = 0.25, AsideShare = 0.15;
+    private const double LongShare = 0.02, WholeShare = 0.03, MiddleShare = 0.1;
+    private const int MostAttempts = 1000, AttemptsAtKinds = 60;
+
+    // From this group of kinds on, an edit changes the style of any text.
+    private const int FirstStyle = 2;
 
     // People say more than their request, and the instruction has to be found among it.
     private static readonly string[] Asides =
@@ -93,10 +89,10 @@ internal sealed class ExerciseMaker
 
     private Exercise? Try(int key, ExerciseKinds kinds, CounterRandom random, CounterRandom ofKinds)
     {
-        var isLong = kinds is ExerciseKinds.Trained or ExerciseKinds.Short && ofKinds.Chance(LongShare);
+        var isLong = kinds == ExerciseKinds.Trained && ofKinds.Chance(LongShare);
         var echoes = kinds != ExerciseKinds.Unseen && ofKinds.Chance(EchoShare);
         var instructions = kinds == ExerciseKinds.Unseen ? 1 : ofKinds.Pick([1, 1, 2, 2, 3]);
-        var draft = Excerpt(random, isLong, kinds == ExerciseKinds.Short && random.Chance(ShortShare));
+        var draft = Excerpt(random, isLong);
         if (Prose.Keywords(draft.Text).Count == 0)
             return null;
         var all = Groups(draft, random, kinds, isLong).SelectMany((group, i) => group.Select(draw => (Group: i, draw))).ToList();
@@ -114,25 +110,31 @@ internal sealed class ExerciseMaker
         string Edited(string text, Rule? missed) => rules.Aggregate(text, (t, rule) => rule == missed ? rule.Miss(t) : rule.Keep(t));
         var chosen = Edited(draft.Text, null);
         var rejected = ofKinds.Chance(LoopShare) ? Edited(Looped(draft.Text, random), null) : Edited(draft.Text, random.Pick(rules));
-        // A model that has learned to repeat a request tends to do so unasked.
-        if (kinds == ExerciseKinds.Short && !echoes && ofKinds.Chance(ParrotShare))
-            rejected = $"{draft.Request}\n\n{rejected}";
+        // Without such pairs a preference loss only learns that more markup is better, and the model uses it everywhere.
+        var unasked = ofKinds.Chance(UnaskedShare) ? all.Find(k => k.Group >= FirstStyle && drawn.TrueForAll(d => d.Group != k.Group)).draw
+            : null;
+        rejected = unasked?.Invoke().Keep(chosen) ?? rejected;
         // An edit that removes sentences may leave nothing for the others to decorate.
         var hasContent = rules.TrueForAll(r => r.Keep(draft.Text).Length > 0 && r.Miss(draft.Text).Length > 0);
-        return hasContent && SamplePairs.Faults(question, chosen) == 0 && SamplePairs.Faults(question, rejected) > 0
-            ? new Exercise(question, chosen, rejected) { Keep = text => Edited(text, null) } : null;
+        var isWorse = unasked is null ? SamplePairs.Faults(question, rejected) > 0 : rejected != chosen;
+        return hasContent && isWorse && SamplePairs.Faults(question, chosen) == 0 ? new Exercise(question, chosen, rejected) : null;
     }
 
-    // Most are short, where an instruction decides much of the text. Whole ones keep long answers alive, and the longest go on with
-    // other answers on their topic.
-    private Draft Excerpt(CounterRandom random, bool isLong, bool isShort)
+    // Most have one or two sentences, where an instruction decides much of the text: in a whole answer its few tokens are drowned by
+    // the others. Some whole ones keep long answers alive, and the longest go on with other answers on their topic.
+    private Draft Excerpt(CounterRandom random, bool isLong)
     {
         var draft = random.Pick(_drafts);
-        var sentences = _byTopic[draft.Topic].Where(d => d != draft).Prepend(draft).SelectMany(d => Prose.Sentences(d.Text + "\n\n"))
-            .ToList();
-        var whole = Prose.Sentences(draft.Text).Count;
-        var taken = isLong ? 10 + random.Below(16) : isShort ? Math.Min(whole, 1 + random.Below(3))
-            : random.Chance(WholeShare) ? whole : Math.Min(whole, 2 + random.Below(4));
+        var own = Prose.Sentences(draft.Text + "\n\n");
+        // Beginning at any sentence that names the topic gives more different texts, so that the model cannot learn them by heart.
+        var noun = draft.Topic.Split(' ')[^1].TrimEnd('s');
+        int[] starts = [0, .. Enumerable.Range(0, own.Count)
+            .Where(i => own[i].Contains(noun, StringComparison.OrdinalIgnoreCase) && Prose.CanOpen(own[i]))];
+        own = own[random.Pick(starts)..];
+        var taken = isLong ? 8 + random.Below(8) : random.Chance(WholeShare) ? own.Count
+            : Math.Min(own.Count, random.Chance(MiddleShare) ? 3 + random.Below(4) : 1 + random.Below(2));
+        List<string> sentences = [.. own, .. _byTopic[draft.Topic].Where(d => d != draft).SelectMany(d => Prose.Sentences(d.Text
+            + "\n\n"))];
         var sequel = sentences.Skip(taken).Concat(sentences).Take(2);
         return draft with { Text = Prose.Joined(sentences.Take(taken)), Sequel = Prose.Joined(sequel) };
     }
@@ -146,7 +148,7 @@ internal sealed class ExerciseMaker
             else if (request.EndsWith('.'))
                 request = $"{request[..^1]} {instruction}.";
             else
-                sentences.Add($"Answer {instruction}.");
+                sentences.Add($"Give an answer {instruction}.");
         if (random.Chance(AsideShare))
             sentences.Insert(random.Below(sentences.Count + 1), random.Pick(Asides));
         var (asked, gap) = (string.Join(' ', sentences), random.Pick([" ", " ", " ", "\n", "\n\n"]));

@@ -11,12 +11,12 @@ internal static partial class Prose
         [.. "about after also because been could every from have here into just like many more most only other should".Split(),
             .. "some such than that their them then there these they this very were what when where which while will with your".Split()];
 
-    /// <summary>Its whole sentences without markup or announcement, each once, up to where it begins to repeat itself.</summary>
+    /// <summary>Its whole sentences without markup or talk of itself, each once, up to where it begins to repeat itself.</summary>
     public static string Clean(string answer)
     {
         var kept = "";
         foreach (var sentence in Sentences(Markup().Replace(Announcement().Replace(answer, ""), "")).DistinctBy(s => s.Trim())
-            .Where(s => s.TrimEnd()[^1] is '.' or '!' or '?' && TextUnits.Words(s) > 2))
+            .Where(s => s.TrimEnd()[^1] is '.' or '!' or '?' && TextUnits.Words(s) > 2 && !Excuse().IsMatch(s)))
         {
             if (Repetition.Of(kept + sentence, 4) > 0.05)
                 break;
@@ -37,6 +37,9 @@ internal static partial class Prose
         }
         return sentences;
     }
+
+    /// <summary>Whether a sentence can open a text: its first word refers to nothing before it.</summary>
+    public static bool CanOpen(string sentence) => !Continuation().IsMatch(sentence);
 
     public static string Joined(IEnumerable<string> sentences) => string.Concat(sentences).Trim();
 
@@ -75,6 +78,12 @@ internal static partial class Prose
 
     [GeneratedRegex(@"^[ \t]*(#+|[-•]|\d+\.)\s|[*""“”]", RegexOptions.Multiline)]
     private static partial Regex Markup();
+
+    [GeneratedRegex(@"\bAI\b|\bassistant\b|\bsorry\b|\bhere to help\b")]
+    private static partial Regex Excuse();
+
+    [GeneratedRegex(@"\A(It|Th(is|at|ese|ey|eir|en)|S?[Hh]e|Her|His|But|And|So|Or|Yet|Also|Another|For|On|In|Second|Third|Next)\b|\A\w+,")]
+    private static partial Regex Continuation();
 
     [GeneratedRegex(@"\s+")]
     private static partial Regex Spaces();

@@ -20,7 +20,9 @@ public sealed class ExerciseTests
         Assert.Equal(["detectable_format:constrained_response", "language:response_language"], IfevalChecks.Kinds.Except(kinds));
         Assert.Equal([1, 2, 3], exercises.Select(e => e.Question.Instructions.Count).Distinct().Order());
         Assert.All(exercises, e => Assert.DoesNotContain(false, e.Question.Check(e.Chosen).Strict));
-        Assert.All(exercises, e => Assert.True(e.Question.Check(e.Rejected).Strict.Contains(false) || InstructionScore.Loops(e.Rejected)));
+        // The others keep an instruction that was not given.
+        Assert.InRange(exercises.Count(e => SamplePairs.Faults(e.Question, e.Rejected) > 0), 750, 900);
+        Assert.All(exercises, e => Assert.NotEqual(e.Chosen, e.Rejected));
         Assert.Equal(["other:exclamations", "other:signature"], Maker(ExerciseSplit.Test).Make(30, 1, ExerciseKinds.Unseen)
             .SelectMany(e => e.Question.Instructions).Select(i => i.Kind).Except(kinds).Order());
     }
@@ -43,6 +45,11 @@ public sealed class ExerciseTests
     public void A_wording_is_one_of_its_choices_and_keeps_brackets_that_offer_none() => Assert.Equal(
         ["Add [x] now.", "Add [x].", "Use [x] now.", "Use [x]."], Enumerable.Range(0, 50)
             .Select(seed => Wording.Draw("[Add|Use] [x][ now|].", new((ulong)seed))).Distinct().Order(StringComparer.Ordinal));
+
+    [Fact]
+    public void Some_rejected_versions_differ_only_by_a_style_that_nobody_asked_for() => Assert.Contains(
+        Maker(ExerciseSplit.Train).Make(500, 1),
+        e => e.Rejected == $"\"{e.Chosen}\"" && e.Question.Instructions.All(i => i.Kind != "startend:quotation"));
 
     [Fact]
     public void No_pattern_is_left_in_a_prompt() =>

@@ -163,8 +163,8 @@ public sealed class HtmlReportTests
         };
         var page = Render(result,
             [.. from stage in new[] { 1, 2 } from step
-            in Enumerable.Range(1, 4) select new MetricsRow(step, $"{text}{stage}", step, Figures)], Stored(text,
-                text) with { Stage = text });
+            in Enumerable.Range(1, 4) select new MetricsRow(step, $"{text}{stage}", step, Figures)],
+            Stored(text, text) with { Stage = text });
         // YAML has spellings of its own for a text.
         return page[..page.IndexOf("<pre>", StringComparison.Ordinal)];
     }
