@@ -42,9 +42,8 @@ internal static class RunExecutor
                 return await Tell(run, folder, status);
             }
         }
-        Console.WriteLine($"run {folder.Id} goes on in the cluster at {cluster}");
-        Console.WriteLine($"follow it with: {PastedCommand.Of("watch", folder.Path)}");
-        Console.WriteLine($"stop it with: {PastedCommand.Of("cancel", folder.Path)}");
+        Console.WriteLine($"run {folder.Id} goes on in the cluster at {cluster}; follow it with: "
+            + $"{PastedCommand.Of("watch", folder.Path)}, stop it with: {PastedCommand.Of("cancel", folder.Path)}");
         return detach ? Succeeded : Cancelled;
     }
 

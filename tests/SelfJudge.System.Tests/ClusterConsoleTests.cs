@@ -19,9 +19,8 @@ public sealed class ClusterConsoleTests : IDisposable
         var handed = await Succeed([.. SmallRun.Train(Run, [.. there, "--detach", .. SmallRun.Set("stages.JSFT.steps=100000")])]);
         var id = handed.Split('\n')[^2].Split(' ')[1];
         Assert.StartsWith("one-", id, StringComparison.Ordinal);
-        Assert.EndsWith($"run {id} goes on in the cluster at {silo.Gateway}\nfollow it with: selfjudge watch {Run}\nstop it with: "
-            + $"selfjudge cancel {Run}\n",
-            handed, StringComparison.Ordinal);
+        Assert.EndsWith($"run {id} goes on in the cluster at {silo.Gateway}; follow it with: selfjudge watch {Run}, stop it with: "
+            + $"selfjudge cancel {Run}\n", handed, StringComparison.Ordinal);
 
         Assert.Matches($"{id} +smoke +running +JSFT +[0-9]+/100000", await Succeed(["runs", .. there]));
         Assert.StartsWith($"run {id}: running, JSFT ", await Succeed(["show", "one", .. there]), StringComparison.Ordinal);

@@ -17,14 +17,13 @@ public sealed partial class TutorialTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    /// <summary>A minute or two; run it by <c>-explicit only</c>.</summary>
+    /// <summary>Some minutes; run it by <c>-explicit only</c>.</summary>
     [Fact(Explicit = true)]
     public async Task Typed_one_after_the_other_they_lead_from_a_checkpoint_to_an_aligned_model_and_its_answers()
     {
         await using var chat = await ChatServer.PreferringLonger();
         var commands = Commands(File.ReadAllText(Path.Combine(TestData.RepositoryRoot(), "docs", "tutorial.md")));
         Assert.True(commands.Count(c => c.StartsWith("selfjudge ", StringComparison.Ordinal)) >= 9, string.Join('\n', commands));
-        Directory.CreateSymbolicLink(_folder["recipes"], Path.Combine(TestData.RepositoryRoot(), "recipes"));
         StandIns();
         var script = _folder.Write("typed.sh",
         [
@@ -34,6 +33,7 @@ public sealed partial class TutorialTests : IDisposable
         var ended = await ConsoleProcess.Run("bash", _folder.Path, script);
         Assert.True(ended.ExitCode == 0, ended.ToString());
 
+        Assert.Contains("its gain over the baseline", ended.Output, StringComparison.Ordinal);
         Assert.True(File.Exists(_folder["run/report.html"]));
         Assert.Equal(Enumerable.Range(0, Prompts), File.ReadLines(_folder["answers.jsonl"]).Select(l => (int)JsonNode.Parse(l)!["index"]!));
         Assert.Equal(Prompts + 1, File.ReadLines(_folder["compared.jsonl"]).Count());
@@ -62,7 +62,10 @@ public sealed partial class TutorialTests : IDisposable
             if (!OperatingSystem.IsWindows())
                 File.SetUnixFileMode(_folder[$"tools/{name}"], UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
         }
-        Tool("hf", $"cp -r '{TestData.Path("llama")}' model");
+        Directory.CreateDirectory(_folder["ifeval"]);
+        _folder.Write("ifeval/ifeval_input_data.jsonl", Enumerable.Range(1, 3).Select(key =>
+            $$"""{"key":{{key}},"prompt":"Story {{key}}","instruction_id_list":["punctuation:no_comma"],"kwargs":[{}]}"""));
+        Tool("hf", $"[ -d model ] || cp -r '{TestData.Path("llama")}' model");
         Tool("curl", $"cp '{TestData.Path("preferences/hh.jsonl.gz")}' hh.jsonl.gz");
         Tool("dotnet", "exit 0");
         Tool("selfjudge", $"exec '{Programs.DotNet}' exec '{Programs.Client}' \"$@\"");

@@ -41,8 +41,8 @@ public sealed class JudgeGateTests : IDisposable
         Assert.InRange(check.Accuracy, 0.35, 0.65);
         Assert.True(check.Seconds > 0);
         Assert.Contains("cannot be told from chance", check.Warning!, StringComparison.Ordinal);
-        Assert.Contains($"<b>Warning: {check.Warning}.</b>", File.ReadAllText(new RunFolder(_folder.In("run")).Report),
-            StringComparison.Ordinal);
+        Assert.Contains($"<b>Warning: {check.Warning}.</b>",
+            System.Net.WebUtility.HtmlDecode(File.ReadAllText(new RunFolder(_folder.In("run")).Report)), StringComparison.Ordinal);
         Assert.Equal([false, false, false], Result("run").Health.Take(3).Select(h => h.IsHealthy));
     }
 

@@ -290,7 +290,7 @@ public sealed class RecipeValuesTests
     [InlineData("address: 'https://h/v1?api_key=SECRET', model: m", "anything after ? or #")]
     [InlineData("address: 'https://h/v1#SECRET', model: m", "anything after ? or #")]
     [InlineData("address: 'https://me:SECRET@h/v1', model: m", "remove the user name, the password")]
-    [InlineData("address: 'https://h/v1', model: m, key_env: sk-SECRET", "write its name, never the key itself")]
+    [InlineData("address: 'https://h/v1', model: m, key_env: sk-SECRET", "variable's name, never the key itself")]
     [InlineData("address: 'http://h/v1', model: m, key_env: KEY", "the key would go to h unencrypted; write the address as "
         + "https://HOST/v1")]
     [InlineData("address: 'http://127.0.0.2.example/v1', model: m, key_env: KEY", "unencrypted")]
