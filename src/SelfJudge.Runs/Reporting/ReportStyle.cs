@@ -23,7 +23,7 @@ public static class ReportStyle
         .said { white-space: pre-wrap; overflow-wrap: anywhere; }
         .line { display: block; white-space: nowrap; overflow: hidden; text-overflow: ellipsis; }
         .card { background: var(--panel); border: 1px solid var(--line); border-radius: 6px; padding: .6rem .8rem; margin: .6rem 0; }
-        .matches { white-space: nowrap; } .stored { margin-left: 1rem; }
+        .matches, .unbroken { white-space: nowrap; } .stored { margin-left: 1rem; }
         summary { cursor: pointer; padding: .2rem 0; } summary.line { display: list-item; }
         """;
 }
