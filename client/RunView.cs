@@ -1,5 +1,6 @@
 using SelfJudge.Abstractions;
 using Spectre.Console;
+using Spectre.Console.Rendering;
 
 namespace SelfJudge.Client;
 
@@ -36,7 +37,7 @@ internal static class RunView
             {
                 // Above the table, where it stays when the table is gone.
                 foreach (var note in News(status))
-                    AnsiConsole.Write(new Text($"note: {note}\n", new Style(Color.Red, decoration: Decoration.Bold)));
+                    AnsiConsole.Write(new AboveTable($"note: {note}", new Style(Color.Red, decoration: Decoration.Bold)));
                 if (status.Metrics.Count > 0)
                     seen[status.Stage] = status;
                 context.UpdateTarget(Table(status, seen));
@@ -59,7 +60,7 @@ internal static class RunView
     public static void Say(string message)
     {
         if (IsLive)
-            AnsiConsole.WriteLine(message);
+            AnsiConsole.Write(new AboveTable(message, Style.Plain));
         else
             Console.WriteLine(message);
     }
@@ -137,5 +138,14 @@ internal static class RunView
         const int Width = 20;
         var filled = steps == 0 ? 0 : step * Width / steps;
         return $"[blue]{new string('━', filled)}[/][grey]{new string('━', Width - filled)}[/]";
+    }
+
+    // The live view writes a message over its table, whose rest would stay on the screen unless it is erased first.
+    private sealed class AboveTable(string message, Style style) : Renderable
+    {
+        private const string EraseBelow = "\e[J";
+
+        protected override IEnumerable<Segment> Render(RenderOptions options, int maxWidth) =>
+            [Segment.Control(EraseBelow), .. ((IRenderable)new Text(message + "\n", style)).Render(options, maxWidth)];
     }
 }
