@@ -1,5 +1,6 @@
 # The third and fifth stage of 'demo --model': JSFT on pairs of the model's own samples, which a program sorted.
-# Edited pairs alone do not teach a judge to tell real samples apart.
+# Edited pairs alone do not teach a judge to tell real samples apart. With as few pairs as the demo makes, the judge of
+# a 135M model stays at chance.
 name: instructions
 data: {pairs: pairs.jsonl}
 model: {path: model, dialogue_template: auto, max_length: 2048}
