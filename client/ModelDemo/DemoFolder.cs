@@ -62,14 +62,14 @@ internal sealed class DemoFolder(string root, DemoPlan plan, DeviceChoice device
     {
         var requests = EverydayRequests.Of(split, count, SeedOf("requests"));
         var answers = await Answer($"drafts-{split}".ToLowerInvariant(), plan.Model,
-            [.. requests.Select((r, i) => new Question(i, r.Request, []))], plan.DraftSampling, 1, isJudged: false);
+            [.. requests.Select((r, i) => new Question(i, r.Request, []))], plan.Sampling, 1, isJudged: false);
         return new ExerciseMaker(requests.Zip(answers, (request, answer) => request with { Text = answer.Response }), split);
     }
 
     public async Task<IReadOnlyList<SheetAnswer>> Answer(string phase, string model, IReadOnlyList<Question> questions,
         SamplingOptions sampling, int samples, bool isJudged)
     {
-        // One answer needs no judge. It is then the same job as for 'evaluate ifeval', whose answers the demo can take over.
+        // One answer needs no judge. It is then the same job as for 'evaluate ifeval'.
         var answering = samples == 1 ? NamedModel.Resolve(model, null, null) : Resolve(model);
         var answerer = new Answerer(answering, sampling, samples, plan.Seed, new MatchPrior());
         var sheet = new AnswerSheet([.. questions.Select(q => (q.Key, q.Prompt))], answerer, In($"answers/{phase}.jsonl"), isJudged);

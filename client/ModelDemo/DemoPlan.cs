@@ -20,7 +20,6 @@ internal sealed record DemoPlan(string Model, ulong Seed, bool IsQuick, IReadOnl
     public int HeldOutPrompts => IsQuick ? 6 : 150;
     public int UnseenPrompts => IsQuick ? 2 : 30;
     public int Entrants => IsQuick ? 2 : 8;
-    public SamplingOptions DraftSampling => new(Temperature: 0.7, MaxNewTokens: IsQuick ? 80 : 192);
     public SamplingOptions Sampling => new(Temperature: 0.7, MaxNewTokens: IsQuick ? 80 : 192);
 
     public static string RecipeOf(string stage) => ShippedRecipes.PathOf($"instructions/{stage.ToLowerInvariant()}");
