@@ -11,9 +11,9 @@ namespace SelfJudge.Client.ModelDemo;
 /// <param name="Settings">Keys of its recipes' stages, as <c>stages.NAME.key=value</c>.</param>
 internal sealed record DemoPlan(string Model, ulong Seed, bool IsQuick, IReadOnlyList<string> Settings)
 {
-    public const string Jsft = "JSFT", Dpo = "DPO", Judge = "Judge", SelfJudging = "Self-Judge";
+    public const string Jsft = "JSFT", Dpo = "DPO", Primer = "Primer", Judge = "Judge", SelfJudging = "Self-Judge";
 
-    private static readonly string[] Stages = [Jsft, Dpo, Judge, SelfJudging];
+    private static readonly string[] Stages = [Jsft, Dpo, Primer, Judge, SelfJudging];
 
     public int Drafts => IsQuick ? 16 : 520;
     public int SampledPrompts => IsQuick ? 16 : 320;
@@ -28,6 +28,7 @@ internal sealed record DemoPlan(string Model, ulong Seed, bool IsQuick, IReadOnl
     public IEnumerable<string> SettingsOf(string stage)
     {
         string[] small = stage is Jsft ? ["steps=4", "policy_examples=4", "judge_pairs=1"]
+            : stage is Primer ? ["steps=2", "judge_pairs=2"]
             : stage is Judge ? ["policy_examples=2", "judge_pairs=4"] : ["steps=2", "prompts=2"];
         string[] quick = ["judge.held_out_pairs=2", $"sampling.max_new_tokens={Sampling.MaxNewTokens}",
             .. small.Select(key => $"stages.{stage}.{key}")];

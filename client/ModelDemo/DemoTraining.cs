@@ -13,7 +13,11 @@ internal sealed class DemoTraining(DemoFolder folder, ExerciseMaker maker)
 {
     public const string Start = "start", Control = "control", Last = "5-judge";
 
-    private const int SamplesToSort = 4;
+    private const string Primed = "3-primer";
+    private const int SamplesToSort = 4, PairsAcrossPrompts = 4;
+
+    // Of both texts of a pair. A judge learns as much from a short pair as from a long one, in less time.
+    private const int MostCharacters = 700;
 
     private DemoPlan Plan => folder.Plan;
 
@@ -26,7 +30,7 @@ internal sealed class DemoTraining(DemoFolder folder, ExerciseMaker maker)
         var start = new DemoModel(Start, Plan.Model, folder.SecondsOf("drafts-train"));
         var jsft = await OnExercises("1-jsft", DemoPlan.Jsft, start);
         var dpo = await OnExercises("2-dpo", DemoPlan.Dpo, jsft);
-        var judge = await OnOwnSamples("3-judge", dpo, Plan.SampledPrompts);
+        var judge = await OnOwnSamples("3-judge", dpo, Plan.SampledPrompts, await Prime(dpo));
         var aligned = await OnExercises("4-self-judge", DemoPlan.SelfJudging, judge) with { IsJudge = true };
         // The judge ages as the policy moves.
         var last = await OnOwnSamples(Last, aligned, Plan.SampledPrompts / 2);
@@ -39,23 +43,32 @@ internal sealed class DemoTraining(DemoFolder folder, ExerciseMaker maker)
     private async Task<DemoModel> OnExercises(string phase, string stage, DemoModel from, int? steps = null) =>
         new(phase, await folder.Train(phase, stage, from.Folder, () => Exercises(phase, stage, steps), steps), folder.StepSecondsOf(phase));
 
-    private async Task<DemoModel> OnOwnSamples(string phase, DemoModel from, int prompts)
+    private async Task<DemoModel> Prime(DemoModel from)
+    {
+        var stage = Plan.StageOf(DemoPlan.Primer);
+        // About a quarter of all exercises are short enough.
+        IEnumerable<Exercise> Pairs() => ObviousPairs.Of(
+            maker.Make(Math.Max(100, 5 * stage.Steps * stage.JudgePairs), folder.SeedOf(Primed), ExerciseKinds.Brief), Plan.Seed);
+        return new(Primed, await folder.Train(Primed, DemoPlan.Primer, from.Folder, Pairs), folder.StepSecondsOf(Primed));
+    }
+
+    // The samples are those of the model before its primer, if it had one.
+    private async Task<DemoModel> OnOwnSamples(string phase, DemoModel from, int prompts, DemoModel? primed = null)
     {
         var (exercises, sampling) = (maker.Make(prompts, folder.SeedOf(phase), ExerciseKinds.Brief), $"{phase}-samples");
         var answers = await folder.Answer(sampling, from.Folder, [.. exercises.Select(e => e.Question)], Plan.Sampling, SamplesToSort,
             isJudged: false);
         var pairs = exercises.Zip(answers).SelectMany(p => SamplePairs.Of(p.First.Question, p.Second)).ToList();
-        // A run holds one prompt out at least.
-        if (pairs.DistinctBy(p => p.Question.Prompt).Count() < 2)
-        {
-            if (!Plan.IsQuick)
-                throw new UserError($"the checks tell hardly any samples of {from.Name} apart, so no judge can be taught: read them in "
-                    + folder.In($"answers/{sampling}.jsonl") + ", and change the stages before it with --set");
-            Console.WriteLine($"--quick: too few samples differ, so {phase} learns from edited pairs too");
-            pairs.AddRange(exercises);
-        }
-        var model = await folder.Train(phase, DemoPlan.Judge, from.Folder, () => pairs);
-        return new DemoModel(phase, model, folder.SecondsOf(sampling) + folder.StepSecondsOf(phase), IsJudge: true);
+        if (!Plan.IsQuick && pairs.Count == 0)
+            throw new UserError($"the checks tell no samples of {from.Name} apart, so no judge can be taught: read them in "
+                + folder.In($"answers/{sampling}.jsonl") + ", and change the stages before it with --set");
+        // The checks tell only about one pair of samples per prompt apart. Pairs that need no further sampling make up the rest.
+        var edited = maker.Make(prompts * 2, folder.SeedOf($"{phase}-edited"), ExerciseKinds.Brief);
+        pairs.AddRange(SamplePairs.AcrossPrompts(exercises, answers, PairsAcrossPrompts).Concat(edited)
+            .Where(pair => pair.Chosen.Length + pair.Rejected.Length <= MostCharacters));
+        var model = await folder.Train(phase, DemoPlan.Judge, (primed ?? from).Folder, () => pairs);
+        return new DemoModel(phase, model, (primed?.Seconds ?? 0) + folder.SecondsOf(sampling) + folder.StepSecondsOf(phase),
+            IsJudge: true);
     }
 
     // So many that none comes twice, though a run holds a tenth out.

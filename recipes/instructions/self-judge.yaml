@@ -9,7 +9,7 @@ stages:
   - name: Self-Judge
     method: self-judge
     adapter: {r: 16, alpha: 32, targets: all-linear}
-    steps: 12
+    steps: 20
     prompts: 12
     samples: 4
     triplets: first-loser

@@ -5,7 +5,7 @@ namespace SelfJudge.Answering.Exercises;
 
 /// <summary>A request with instructions, and two versions of one answer: one keeps them all, and the other misses one,
 /// loops, or keeps one that was not given.</summary>
-internal sealed record Exercise(Question Question, string Chosen, string Rejected);
+internal sealed record Exercise(Question Question, string Chosen, string Rejected, string Topic = "");
 
 /// <summary>Which exercises are made.</summary>
 internal enum ExerciseKinds
@@ -117,7 +117,8 @@ internal sealed class ExerciseMaker
         // An edit that removes sentences may leave nothing for the others to decorate.
         var hasContent = rules.TrueForAll(r => r.Keep(draft.Text).Length > 0 && r.Miss(draft.Text).Length > 0);
         var isWorse = unasked is null ? SamplePairs.Faults(question, rejected) > 0 : rejected != chosen;
-        return hasContent && isWorse && SamplePairs.Faults(question, chosen) == 0 ? new Exercise(question, chosen, rejected) : null;
+        return hasContent && isWorse && SamplePairs.Faults(question, chosen) == 0
+            ? new Exercise(question, chosen, rejected, draft.Topic) : null;
     }
 
     // Most have one or two sentences, where an instruction decides much of the text: in a whole answer its few tokens are drowned by

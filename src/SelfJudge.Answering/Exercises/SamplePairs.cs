@@ -24,6 +24,21 @@ internal static class SamplePairs
     }
 
     /// <summary>
+    /// Faultless samples, each against a faultless sample of another prompt on the same topic that breaks an instruction of this
+    /// one. These pairs cost no further sampling, and the same text wins in one and loses in another, so only the prompt decides.
+    /// </summary>
+    public static IEnumerable<Exercise> AcrossPrompts(IReadOnlyList<Exercise> exercises, IReadOnlyList<SheetAnswer> answers, int perPrompt)
+    {
+        var kept = exercises.Zip(answers, (exercise, answer) => (exercise.Question, exercise.Topic, Texts: answer.Completions
+            .Where(c => c.Finish == FinishReason.Stop && c.Text.Trim().Length > 0 && Faults(exercise.Question, c.Text) == 0)
+            .Select(c => c.Text).Distinct().OrderBy(text => text.Length).ToList())).Where(p => p.Texts.Count > 0).ToList();
+        var byTopic = kept.ToLookup(p => p.Topic);
+        return kept.SelectMany(own => byTopic[own.Topic].SelectMany(other => other.Texts.Index()).OrderBy(text => text.Index)
+            .Where(text => Faults(own.Question, text.Item) > 0).Take(perPrompt)
+            .Select((text, i) => new Exercise(own.Question, own.Texts[i % own.Texts.Count], text.Item)));
+    }
+
+    /// <summary>
     /// How often the judge preferred the sample with fewer faults; null where no match had one. Of each bracket the first such match of
     /// its first round counts, so that the pairs are independent and not chosen by the judge.
     /// </summary>
