@@ -22,6 +22,7 @@ Benchmark[] benchmarks =
     new(Scale.Name, "a prompt after many others, and a step on several devices", bench => Scale.Measure(bench, scalePrompts, scaleDevices)),
     new(RealModel.Name, "a published model against the limit and llama.cpp", bench => RealModel.Measure(bench, modelFolder!, ggufFile)),
     new(Pages.Name, "a run while pages follow it, and the page of a large run", Pages.Measure),
+    new(Serving.Name, "requests over HTTP against the model host alone", Serving.Measure),
     new(Soak.Name, "memory over a long run", _ => Soak.Measure(soakSteps)),
 ];
 
@@ -29,8 +30,8 @@ var only = new Option<string[]>(
     "--only")
 {
     Description =
-    $"Runs these benchmarks alone; {Soak.Name}, {Scale.Name} and {Pages.Name}, which are long, and {AgainstPyTorch.Name}, which "
-        + "needs PyTorch, run only so.",
+    $"Runs these benchmarks alone; {Soak.Name}, {Scale.Name}, {Pages.Name} and {Serving.Name}, which are long, and "
+        + $"{AgainstPyTorch.Name}, which needs PyTorch, run only so.",
     AllowMultipleArgumentsPerToken = true
 };
 only.AcceptOnlyFromAmong([.. benchmarks.Select(b => b.Name)]);
@@ -82,7 +83,8 @@ root.SetAction(async (parse, cancellation) =>
     grainRounds = parse.GetValue(once) ? 1 : grainRounds;
     (scalePrompts, scaleDevices) = (parse.GetValue(prompts), parse.GetValue(devices));
     var chosen = parse.GetValue(only) is { Length: > 0 } names ? benchmarks.Where(b => names.Contains(b.Name))
-        : benchmarks.Where(b => b.Name is not (Soak.Name or Scale.Name or Pages.Name or AgainstPyTorch.Name or RealModel.Name));
+        : benchmarks.Where(b => b.Name is not (Soak.Name or Scale.Name or Pages.Name or Serving.Name or AgainstPyTorch.Name
+            or RealModel.Name));
     (modelFolder, ggufFile) = (parse.GetValue(model)?.FullName, parse.GetValue(gguf)?.FullName);
     try
     {

@@ -1,3 +1,4 @@
+using SelfJudge.Answering.Comparisons;
 using SelfJudge.Preferences.Judging;
 using Spectre.Console;
 

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Text.RegularExpressions;
 using SelfJudge.Answering;
+using SelfJudge.Answering.Replies;
 using SelfJudge.Client;
 using SelfJudge.Client.Commands;
 using SelfJudge.CommandLine;
@@ -16,7 +17,8 @@ var root = new RootCommand("SelfJudge.Actors: align language models by on-policy
     PlanCommand.Create(),
     SubmitCommand.Create(),
     CompareCommand.Create(),
-    new Command("evaluate", "Measure a model by a public benchmark.") { IfevalCommand.Create() },
+    BenchmarkCommand.Evaluate(),
+    ServeCommand.Create(),
     GenerateCommand.Create(),
     ChatCommand.Create(),
     JudgeCommand.Create(),
@@ -35,10 +37,11 @@ foreach (var command in RunsCommands.Create().Concat(TokenizeCommands.Create()))
 root.Add(ReferenceCommand.Create(root));
 SafeConsole.Use();
 ChatEndpoint.Waiting += what => Console.Error.WriteLine(what);
+Notes.Said += note => Console.Error.WriteLine(note);
 return await CommandLineProgram.Run(root, args, e => e switch
 {
     UserError or ChatEndpointException or RecipeException or DataException or IOException or InvalidDataException
-        or UnauthorizedAccessException => e.Message,
+        or UnauthorizedAccessException or ReplyChangedException => e.Message,
     OrleansException or TimeoutException and not RegexMatchTimeoutException => $"the cluster no longer answers: {e.Message}",
     _ => null,
 });

@@ -1,5 +1,5 @@
 using SelfJudge.Answering;
-using SelfJudge.Client.Commands;
+using SelfJudge.Answering.Models;
 using SelfJudge.Modeling.Checkpoints;
 using SelfJudge.Preferences.Data;
 using SelfJudge.Preferences.Recipes;
@@ -25,7 +25,7 @@ internal static class RunRecipe
     {
         data = FindData(data);
         foreach (var template in judgeTemplates)
-            _ = CommonOptions.ParseJudgeTemplate(template, "--judge-template");
+            _ = NamedTemplates.ParseJudgeTemplate(template, "--judge-template");
         var recipe = Resolve(Read(path, model, data, judgeTemplates, settings), isPlan: false);
         var folder = recipe.Model.Path;
         if (recipe.Evaluation is { Judge: { } judge } evaluation && JudgeRef.Parse(judge, recipe) is JudgeRef.Folder elsewhere)
@@ -138,7 +138,7 @@ internal static class RunRecipe
         // Figures go by the templates' names: two of one name would be one.
         var templates = recipe.Judge.Templates.Concat(recipe.Judge.Endpoints.SelectMany(e => e.Templates))
             .Concat(recipe.Stages.SelectMany(s => s.JudgeTemplates ?? [])).Distinct().ToList();
-        if (templates.GroupBy(t => JudgeTemplate.ByName(CommonOptions.ParseJudgeTemplate(t, null)).Name)
+        if (templates.GroupBy(t => JudgeTemplate.ByName(NamedTemplates.ParseJudgeTemplate(t, null)).Name)
             .FirstOrDefault(g => g.Count() > 1) is { } same)
             throw new UserError($"judge.templates: {string.Join(" and ", same)} have the same name, '{same.Key}'; "
                 + "give one of them another");
@@ -154,7 +154,7 @@ internal static class RunRecipe
                 $"{key}: the adapter in {folder} names no base model that is here; correct base_model_name_or_path in its "
                 + $"adapter_config.json");
         var encoder = ModelFolder.ReadEncoder(folder, dialogueTemplate);
-        foreach (var template in templates.Select(t => JudgeTemplate.ByName(CommonOptions.ParseJudgeTemplate(t, null))))
+        foreach (var template in templates.Select(t => JudgeTemplate.ByName(NamedTemplates.ParseJudgeTemplate(t, null))))
             try
             {
                 _ = encoder.EncodeJudge(template, "x", "x", "y");

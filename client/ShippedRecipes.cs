@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using SelfJudge.Answering;
+using SelfJudge.Preferences.Recipes;
 
 namespace SelfJudge.Client;
 
@@ -21,6 +22,9 @@ internal static partial class ShippedRecipes
     /// <exception cref="UserError">There is none of that name.</exception>
     public static string PathOf(string name) =>
         Find(name) ?? throw new UserError($"there is no recipe '{name}'; the built-in recipes are {string.Join(", ", Names)}");
+
+    /// <summary>A recipe by name, with settings on top.</summary>
+    public static Recipe Load(string name, IReadOnlyList<string> settings) => RunRecipe.Load(PathOf(name), null, [], [], settings).Recipe;
 
     /// <summary>What a user has named: a file, or a recipe that comes with the program. A file goes first; what is called as one need not
     /// exist.</summary>

@@ -1,4 +1,4 @@
-using SelfJudge.World.Reproduction;
+using SelfJudge.Reproduction;
 using Spectre.Console;
 
 namespace SelfJudge.Client;
@@ -27,6 +27,20 @@ internal static class TablesView
             foreach (var reason in reproduced.Reasons)
                 AnsiConsole.WriteLine($"  possible reason, not tested by this run: {reason}");
             AnsiConsole.WriteLine();
+        }
+    }
+
+    public static void Print(IEnumerable<TriedSetting> settings)
+    {
+        foreach (var grid in settings.GroupBy(s => s.Grid))
+        {
+            var table = new Table().Border(TableBorder.SimpleHeavy)
+                .Title(Markup.Escape($"{grid.Key.Recipe}: {grid.Key.Stages[^1]}"), Style.Plain).AddColumns("learning rate", "beta", "prior",
+                    grid.Key.Metric == GridMetric.Gold ? "gold score, %" : "judge accuracy, %", "95 %", "");
+            foreach (var (_, setting, _, score, isBest) in grid)
+                table.AddRow($"{setting.LearningRate:0.#e-0}", $"{setting.Beta}", $"{setting.PriorWeight}", $"{score.Mean * 100:0.00}",
+                    $"{score.Low * 100:0.0}–{score.High * 100:0.0}", isBest ? "best" : "");
+            AnsiConsole.Write(table);
         }
     }
 }

@@ -3,11 +3,13 @@ using System.CommandLine.Parsing;
 using System.Net;
 using System.Net.Sockets;
 using System.Security.Authentication;
+using SelfJudge.Answering;
 using SelfJudge.CommandLine;
 using SelfJudge.Hosting;
 using SelfJudge.Hosting.Clustering;
 using SelfJudge.Modeling.Hosting;
 using SelfJudge.Modeling.Tensors;
+using SelfJudge.Preferences.Recipes;
 using SelfJudge.Preferences.Settings;
 
 var siloPort = Port("--silo-port", "The port for other silos; 0 picks a free one.");
@@ -33,11 +35,15 @@ var simulatedSpeed = Options.OptionalNumber<double>("--simulated-speed",
         AtLeast = 1e-3,
         AtMost = 1e12
     });
+var serve = ServingOptions.Named("--serve",
+    "NAME=MODEL answers at --http-port in OpenAI's protocol. MODEL is a run or a model folder. It may be repeated.");
+var limits = new ServingOptions();
 var clustering = new ClusteringOptions();
 var access = new AccessOptions();
 var command = new RootCommand("Run a silo with grains and a model host. Every option can also come from the environment: "
     + "SELFJUDGE__SILO_PORT=11111 means --silo-port 11111.") { ConfigurationFile.Option, siloPort, gatewayPort, httpPort, modelHost,
-    noModelHost, workers, device, dtype, simulatedSpeed };
+    noModelHost, workers, device, dtype, simulatedSpeed, serve };
+limits.AddTo(command);
 clustering.AddTo(command);
 access.AddTo(command);
 command.SetAction(async (parse, cancellation) =>
@@ -53,6 +59,12 @@ command.SetAction(async (parse, cancellation) =>
         SiloPort = parse.GetValue(siloPort),
         GatewayPort = parse.GetValue(gatewayPort),
         HttpPort = parse.GetValue(httpPort),
+        Serve = parse.GetValue(serve) is not [_, ..] served ? null
+            : new ServeOptions([.. ServingOptions.Pairs(served).Select(model => new ServedModel(model.Name, model.Path))])
+            {
+                MaxRequests = limits.MaxRequests(parse),
+                RequestTimeout = limits.Timeout(parse),
+            },
         ModelHost = parse.GetValue(noModelHost) ? null
             : new ModelHostOptions
             {
@@ -73,6 +85,8 @@ command.SetAction(async (parse, cancellation) =>
     Console.WriteLine($"silo {At(o.SiloPort)}, gateway {At(o.GatewayPort)}, {hosted}, dashboard {server.Dashboard}");
     if (o.Store is { } store)
         Console.WriteLine($"clients find the cluster by --cluster {store.AddressOf(o.ClusterId)}");
+    if (o.Serve is not null)
+        Console.WriteLine($"serving {string.Join(", ", o.Serve.Models.Select(m => m.Name))} at {new Uri(server.Dashboard, "/v1")}");
     var stopped = server.WaitForShutdownAsync(cancellation);
     // Only the end of its process frees a device that hangs; where there are other silos, they can then do its work.
     var first = await Task.WhenAny(stopped, (o.Store is null ? null : server.DeviceHung) ?? stopped, server.Forgotten ?? stopped);
@@ -99,8 +113,8 @@ catch (Exception e) when (e is IOException or InvalidDataException or Unauthoriz
     return CommandLineProgram.Failed;
 }
 return await CommandLineProgram.Run(command, arguments, e =>
-    e is StartException or IOException or UnauthorizedAccessException or SocketException or AuthenticationException
-        ? e.Message : null);
+    e is StartException or IOException or UnauthorizedAccessException or SocketException or AuthenticationException or UserError
+        or InvalidDataException or RecipeException ? e.Message : null);
 
 // Others do its work then: neither a long batch nor a store that is away is to hold up whoever replaces it.
 static async Task EndInTime(ClusterStore store)

@@ -1,10 +1,8 @@
 using System.CommandLine;
-using SelfJudge.Answering;
 using SelfJudge.CommandLine;
 using SelfJudge.Preferences.Methods;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Preferences.Settings;
-using SelfJudge.Preferences.Templates;
 
 namespace SelfJudge.Client.Commands;
 
@@ -54,40 +52,15 @@ internal static class CommonOptions
 
     public static Argument<string> Run() => new("run") { Description = "A run's folder, or its id under runs/." };
 
+    public static Option<string?> JudgeTemplate() => new("--judge-template")
+    {
+        Description = "The name or .yaml file of a judge template. The default is the run's own, or hh-helpful for a model folder."
+    };
+
     public static Option<string?> Template() =>
         new("--template")
         {
             Description =
             "The name or file of a dialogue template. The default is the model's chat_template."
         };
-
-    /// <summary>A dialogue template's name, or the absolute path of its file.</summary>
-    /// <exception cref="UserError">There is none such.</exception>
-    public static string? ParseTemplate(string? template)
-    {
-        try
-        {
-            return template is null || DialogueTemplate.ByName(template) is null ? null : DialogueTemplate.Absolute(template);
-        }
-        catch (ArgumentException e)
-        {
-            throw new UserError($"--template {template}: {e.Message}");
-        }
-    }
-
-    /// <summary>A judge template's name, or the absolute path of its file.</summary>
-    /// <param name="option">Where it is named; null in a recipe, of which a file alone can be wrong, which says its path.</param>
-    /// <exception cref="UserError">There is none such.</exception>
-    public static string ParseJudgeTemplate(string template, string? option)
-    {
-        try
-        {
-            _ = JudgeTemplate.ByName(template);
-            return JudgeTemplate.IsFile(template) ? Path.GetFullPath(template) : template;
-        }
-        catch (ArgumentException e)
-        {
-            throw new UserError(option is null ? e.Message : $"{option}: {e.Message}");
-        }
-    }
 }

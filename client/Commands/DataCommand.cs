@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Globalization;
 using System.Text.Json;
 using SelfJudge.Answering;
+using SelfJudge.Answering.Models;
 using SelfJudge.CommandLine;
 using SelfJudge.Modeling.Checkpoints;
 using SelfJudge.Modeling.Learning;
@@ -51,9 +52,9 @@ internal static class DataCommand
             var folder = parse.GetValue(model) is { } given ? LocalPaths.OfModel(given, withWeights: false) : null;
             if (folder is not null && !Directory.Exists(folder))
                 throw new UserError($"--model {folder}: there is no such folder");
-            var named = CommonOptions.ParseTemplate(parse.GetValue(template))
+            var named = NamedTemplates.ParseTemplate(parse.GetValue(template))
                 ?? (folder is null ? DialogueTemplate.Paper.Name : DialogueTemplates.Of(folder, "--template"));
-            var judging = JudgeTemplate.ByName(CommonOptions.ParseJudgeTemplate(parse.GetValue(judge)!, "--judge-template"));
+            var judging = JudgeTemplate.ByName(NamedTemplates.ParseJudgeTemplate(parse.GetValue(judge)!, "--judge-template"));
             // What is malformed is shown here, not refused.
             var report = new DataReport();
             var encoder = folder is null ? null

@@ -11,6 +11,9 @@ namespace SelfJudge.Client.Commands;
 internal sealed record DeviceChoice(string Device, WeightDtype Dtype)
 {
     public static DeviceChoice Default { get; } = new(TorchDevices.Cpu, WeightDtype.Auto);
+
+    /// <summary>Whether an idle host waits a moment for further requests. A server answers a single one sooner without that.</summary>
+    public bool GathersBatches { get; init; } = true;
 }
 
 /// <summary>The options of commands that run a model in their own process.</summary>

@@ -3,6 +3,7 @@ using System.Text.Json;
 using SelfJudge.Answering;
 using SelfJudge.Answering.Answers;
 using SelfJudge.Answering.Benchmarks;
+using SelfJudge.Answering.Models;
 using SelfJudge.CommandLine;
 using SelfJudge.Modeling.Files;
 using SelfJudge.Preferences.Templates;
@@ -34,11 +35,7 @@ internal sealed class IfevalCommand
     private readonly Option<int> _samples =
         CommonOptions.Samples("With 1 the model answers greedily, as for model cards. More samples are drawn at temperature 0.7 and play a "
             + "tournament.", 1);
-    private readonly Option<string?> _judgeTemplate =
-        new("--judge-template")
-        {
-            Description = "The name or .yaml file of a judge template. The default is the run's own, or hh-helpful for a model folder."
-        };
+    private readonly Option<string?> _judgeTemplate = CommonOptions.JudgeTemplate();
     private readonly ModelOptions _model = new();
     private readonly SamplingChoices _sampling = new();
     private readonly PriorChoices _prior = new();
@@ -117,8 +114,8 @@ internal sealed class IfevalCommand
         try
         {
             var answers = await SheetView.Complete("IFEval", new AnswerSheet([.. questions.Select(q => (q.Key, q.Prompt))], answerer, file),
-                () => cluster is not null ? Session.Connect(cluster)
-                    : Session.Embed(_model.Device.Resolve(parse, null), parse.GetValue(CommandLineProgram.Verbose)), cancellation);
+                () => Session.Open(cluster, _model.Device.Resolve(parse, cluster), parse.GetValue(CommandLineProgram.Verbose)),
+                    cancellation);
             return new InstructionScore(questions, [.. answers.Select(a => a.Response)]);
         }
         catch (OperationCanceledException) when (cancellation.IsCancellationRequested)

@@ -1,6 +1,5 @@
 using System.CommandLine;
 using System.Globalization;
-using SelfJudge.Abstractions;
 using SelfJudge.Answering;
 using SelfJudge.CommandLine;
 using SelfJudge.Preferences.Templates;
@@ -15,11 +14,7 @@ internal static class JudgeCommand
         var prompt = new Option<string>("--prompt") { Description = "The prompt that both responses answer.", Required = true };
         var a = new FreeText("--a") { Description = "The first response.", Required = true };
         var b = new FreeText("--b") { Description = "The second response.", Required = true };
-        var judgeTemplate = new Option<string?>("--judge-template")
-        {
-            Description =
-            "The name or .yaml file of a judge template. The default is the run's own, or hh-helpful for a model folder."
-        };
+        var judgeTemplate = CommonOptions.JudgeTemplate();
         var model = new ModelOptions();
         var command = new Command("judge", "Judge two responses to a prompt, in both orders.") { prompt, a, b, judgeTemplate };
         model.AddTo(command);
@@ -29,9 +24,8 @@ internal static class JudgeCommand
             await using var loaded = await model.Open(parse, resolved);
             try
             {
-                var verdict = (await loaded.Judge(
-                    new JudgeRequest(resolved.Id, [new Turn(Role.User, parse.GetValue(prompt)!)],
-                    [new ResponsePair(parse.GetValue(a)!, parse.GetValue(b)!)], resolved.JudgeTemplates, null), cancellation))[0];
+                var verdict = (await loaded.Client.Judge([new Turn(Role.User, parse.GetValue(prompt)!)], parse.GetValue(a)!,
+                    parse.GetValue(b)!, cancellation)).Verdict!;
                 if (verdict.Judgments.Count == 0)
                 {
                     Console.WriteLine("verdict: tie, the two responses are identical");

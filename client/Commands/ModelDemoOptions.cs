@@ -4,6 +4,7 @@ using SelfJudge.Answering;
 using SelfJudge.Answering.Answers;
 using SelfJudge.Answering.Benchmarks;
 using SelfJudge.Answering.Exercises;
+using SelfJudge.Answering.Models;
 using SelfJudge.Client.ModelDemo;
 using SelfJudge.CommandLine;
 using SelfJudge.Hosting;

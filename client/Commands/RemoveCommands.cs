@@ -1,4 +1,5 @@
 using System.CommandLine;
+using SelfJudge.Answering.Models;
 using SelfJudge.Runs.Folders;
 
 namespace SelfJudge.Client.Commands;

@@ -1,10 +1,12 @@
 using System.CommandLine;
+using System.Diagnostics;
 using SelfJudge.Answering;
+using SelfJudge.Answering.Models;
 using SelfJudge.CommandLine;
 using SelfJudge.Preferences.Recipes;
+using SelfJudge.Reproduction;
 using SelfJudge.Runs.Folders;
 using SelfJudge.World;
-using SelfJudge.World.Reproduction;
 
 namespace SelfJudge.Client.Commands;
 
@@ -84,16 +86,47 @@ internal static class ReproduceCommand
             RunMarker.Check(new RunFolder(root), RunMarker.Runs);
             // What a run leaves is measured on one kind of prompts: those of settings stay apart from those of tables.
             var stages = new StageRuns(choosing ? Path.Combine(root, "validation") : root, parse.GetValue(quick),
-                parse.GetValue(settings) ?? [], inWorld);
+                parse.GetValue(settings) ?? [], inWorld, ShippedRecipes.Load);
             var prompts = parse.GetValue(quick) ? QuickPrompts : 0;
-            return choosing
-                ? new SettingSearch(root, stages, [.. SettingGrid.All.Where(g => named.Length == 0 || named.Contains(g.Recipe))],
-                    parse.GetValue(seeds), prompts).Run(parse.GetValue(CommandLineProgram.Verbose), cancellation)
-                : new Reproduction(root, stages,
-                    [.. PaperTables.All.Where(t => ids.Count == 0 || ids.Contains(t.Id) || ids.Contains(t.Beside))
-                        .Select(t => t.In(inWorld))],
-                    parse.GetValue(seeds), prompts).Run(parse.GetValue(CommandLineProgram.Verbose), cancellation);
+            var count = parse.GetValue(seeds);
+            async Task<int> Execute(IReadOnlyList<StageRun> plan, string purpose)
+            {
+                RunMarker.Claim(new RunFolder(root), RunMarker.Runs);
+                Console.WriteLine($"{plan.Count} runs for {purpose} over {count} {(count == 1 ? "seed" : "seeds")}; "
+                    + $"{plan.Count(stages.IsFinished)} are finished");
+                return await new StageRunner(stages).Execute(plan, parse.GetValue(CommandLineProgram.Verbose), cancellation);
+            }
+            if (choosing)
+                return Search(new SettingSearch(root, stages, [.. SettingGrid.All.Where(g => named.Length == 0
+                    || named.Contains(g.Recipe))],
+                    count, prompts), root, Execute);
+            List<PaperTable> tables =
+                [.. PaperTables.All.Where(t => ids.Count == 0 || ids.Contains(t.Id) || ids.Contains(t.Beside)).Select(t => t.In(inWorld))];
+            return Reproduce(new TableRuns(root, stages, tables, count, prompts), tables, root, Execute);
         });
         return command;
+    }
+
+    private static async Task<int> Search(SettingSearch search, string root, Func<IReadOnlyList<StageRun>, string, Task<int>> execute)
+    {
+        if (await execute(search.Plan(), $"{search.Count} settings") is not RunExecutor.Succeeded and var code)
+            return code;
+        TablesView.Print(search.Write());
+        Console.WriteLine($"written to {Path.Combine(root, "settings.md")}");
+        return RunExecutor.Succeeded;
+    }
+
+    private static async Task<int> Reproduce(TableRuns runs, List<PaperTable> tables, string root,
+        Func<IReadOnlyList<StageRun>, string, Task<int>> execute)
+    {
+        var clock = Stopwatch.StartNew();
+        if (await execute(runs.Plan(), $"{(tables.Count == 1 ? "table" : "tables")} {string.Join(", ", tables.Select(t => t.Id))}")
+            is not RunExecutor.Succeeded and var code)
+            return code;
+        var (reproduced, seconds) = runs.Write(name => File.ReadAllText(ShippedRecipes.PathOf(name)));
+        TablesView.Print(reproduced);
+        Console.WriteLine($"{clock.Elapsed.TotalMinutes:0.0} min, all runs {seconds / 60:0.0} min; figures: "
+            + $"{Path.Combine(root, "tables.json")}, report: {Path.Combine(root, "report.html")}");
+        return RunExecutor.Succeeded;
     }
 }

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using SelfJudge.Answering;
+using SelfJudge.Answering.Models;
 using SelfJudge.Runs.Folders;
 
 namespace SelfJudge.Client.Commands;

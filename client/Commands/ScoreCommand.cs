@@ -3,6 +3,8 @@ using System.Globalization;
 using System.Text.Json;
 using SelfJudge.Abstractions;
 using SelfJudge.Answering;
+using SelfJudge.Answering.Models;
+using SelfJudge.Answering.Replies;
 using SelfJudge.CommandLine;
 using SelfJudge.Modeling.Checkpoints;
 using SelfJudge.Preferences.Data;
@@ -68,7 +70,7 @@ internal static class ScoreCommand
             try
             {
                 await using var loaded = await model.Open(parse, resolved);
-                var (means, recorded) = await Score(loaded, ScoredRows.Read(path, verbatim, vocabulary, parse.GetValue(columns)),
+                var (means, recorded) = await Score(loaded.Client, ScoredRows.Read(path, verbatim, vocabulary, parse.GetValue(columns)),
                     verbatim, parse.GetValue(beta), file, cancellation);
                 var mean = Enum.Parse<PreferenceLossKind>(parse.GetValue(loss)!, ignoreCase: true) switch
                 {
@@ -97,7 +99,7 @@ internal static class ScoreCommand
         return command;
     }
 
-    private static async Task<(ScoreMeans Means, RecordedDifference Recorded)> Score(LoadedModel loaded, IEnumerable<ScoredRow> rows,
+    private static async Task<(ScoreMeans Means, RecordedDifference Recorded)> Score(ModelClient loaded, IEnumerable<ScoredRow> rows,
         bool verbatim, double beta, string output, CancellationToken cancellation)
     {
         var (total, count, tooLong, positions) = (new ScoreMeans(0, 0, 0, 0, 0), 0, 0, 0);

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Diagnostics;
 using SelfJudge.Answering.Answers;
+using SelfJudge.Answering.Models;
 using SelfJudge.CommandLine;
 using SelfJudge.Preferences.Data;
 using SelfJudge.Preferences.Judging;

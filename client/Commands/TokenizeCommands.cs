@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using SelfJudge.Answering;
+using SelfJudge.Answering.Models;
 using SelfJudge.CommandLine;
 using SelfJudge.Modeling.Checkpoints;
 using SelfJudge.Modeling.Tokenizers;
@@ -29,7 +30,7 @@ internal static class TokenizeCommands
             (parse, folder, tokenizer) =>
             {
                 var isSpecial = parse.GetValue(special);
-                var named = CommonOptions.ParseTemplate(parse.GetValue(template));
+                var named = NamedTemplates.ParseTemplate(parse.GetValue(template));
                 // Who has texts alone needs no template.
                 var encoder = new Lazy<PromptEncoder>(() => new PromptEncoder(tokenizer, ModelFolder.ReadDialogue(folder, tokenizer,
                     named ?? DialogueTemplates.Of(folder, "--template"), TimeProvider.System.GetLocalNow()), int.MaxValue));

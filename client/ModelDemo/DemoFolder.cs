@@ -102,7 +102,7 @@ internal sealed class DemoFolder(string root, DemoPlan plan, DeviceChoice device
     {
         await using var loaded = await LoadedModel.Open(Resolve(model), null, device, verbose);
         var texts = OrdinaryText.Paragraphs.Select(p => new GivenResponse([new Turn(Role.User, p[..p.IndexOf(' ')])], p[p.IndexOf(' ')..]));
-        var scored = await loaded.LogProbs(new LogProbsRequest(loaded.Model.Id, [.. texts], Verbatim: true), cancellation);
+        var scored = await loaded.Client.LogProbs(new LogProbsRequest(loaded.Client.Model.Id, [.. texts], true), cancellation);
         return [.. scored.Responses.Select(r => -r.LogProb / r.Tokens)];
     }
 

@@ -56,15 +56,16 @@ public interface ITournamentGrain : IGrainWithStringKey
 [Alias("sj.IPolicyReplicaGrain")]
 public interface IPolicyReplicaGrain : IGrainWithStringKey
 {
-    [Alias("Load"), ResponseTimeout(LongCalls.Limit)]
-    Task Load(ModelReference model);
-
     [Alias("Sample"), ResponseTimeout(LongCalls.Limit)]
     Task<SampleResponse> Sample(SampleRequest request, CancellationToken cancellation);
 
-    /// <summary>One completion, for the request's only seed, as its text comes; a piece never ends within a character.</summary>
-    [Alias("Stream")]
-    IAsyncEnumerable<string> Stream(SampleRequest request, CancellationToken cancellation);
+    /// <summary>One whole reply for each seed, after the echoes of the prompt if those are wanted.</summary>
+    [Alias("Reply"), ResponseTimeout(LongCalls.Limit)]
+    Task<IReadOnlyList<ReplyPiece>> Reply(ReplyRequest request, CancellationToken cancellation);
+
+    /// <summary>The same replies in pieces, as they are drawn.</summary>
+    [Alias("StreamReply")]
+    IAsyncEnumerable<ReplyPiece> Stream(ReplyRequest request, CancellationToken cancellation);
 
     /// <summary>The log-probabilities of given responses under the model.</summary>
     [Alias("LogProbs"), ResponseTimeout(LongCalls.Limit)]

@@ -1,4 +1,9 @@
 namespace SelfJudge.Answering;
 
 /// <summary>What the user can put right: printed as it is, without a stack trace.</summary>
-internal sealed class UserError(string message) : Exception(message);
+#pragma warning disable CA1710 // It is named for whose error it is.
+public class UserError(string message) : Exception(message);
+#pragma warning restore CA1710
+
+/// <summary>No silo of the cluster has a model host.</summary>
+public sealed class NoModelHostException() : UserError("the cluster has no model host: start a silo with one");

@@ -3,7 +3,6 @@ using System.Net.Sockets;
 using System.Security.Authentication;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Console;
@@ -11,20 +10,16 @@ using Microsoft.Extensions.Options;
 using OpenTelemetry.Metrics;
 using Orleans.Configuration;
 using Orleans.Dashboard;
-using Orleans.Placement;
 using SelfJudge.Abstractions;
-using SelfJudge.Grains.Placement;
+using SelfJudge.Answering;
 using SelfJudge.Grains.Prompts;
 using SelfJudge.Grains.Runs;
-using SelfJudge.Grains.Training;
 using SelfJudge.Hosting.Access;
 using SelfJudge.Hosting.Clustering;
 using SelfJudge.Modeling.Hosting;
 using SelfJudge.Runs.Folders;
-using SelfJudge.Runs.Judging;
 using SelfJudge.Runs.Logs;
 using SelfJudge.Runs.Models;
-using SelfJudge.Runs.Stages;
 
 namespace SelfJudge.Hosting;
 
@@ -75,6 +70,7 @@ public sealed class SelfJudgeServer : IAsyncDisposable
         if (requested is { Tokens.MaySubmit: true, Roots: null })
             throw new AuthenticationException("a token that may submit needs --runs-root and --models-root: otherwise its holder can read "
                 + "and write every file that the silo's user can");
+        var served = requested.Serve is { } serve ? new ServedModels(serve) : null;
         var free = new ReservedPorts(requested.Listen, 3);
         var options = requested with
         {
@@ -126,8 +122,13 @@ public sealed class SelfJudgeServer : IAsyncDisposable
             TakesRuns = !options.IsEmbedded,
         });
         builder.Services.AddOpenTelemetry().WithMetrics(m =>
-            m.AddMeter(RunInstruments.MeterName, "Microsoft.Orleans").SetMaxMetricStreams(MetricStreams)
+            m.AddMeter(RunInstruments.MeterName, RequestInstruments.Name, "Microsoft.Orleans").SetMaxMetricStreams(MetricStreams)
                 .AddView("*", new MetricStreamConfiguration { CardinalityLimit = SeriesPerInstrument }).AddPrometheusExporter());
+        if (served is not null)
+            builder.Services.AddServedModels(served);
+        // The program around an embedded silo exports the spans of the whole process.
+        if (!options.IsEmbedded)
+            builder.Services.AddRequestTraces();
         var app = builder.Build();
         storeWatch = app.Services.GetService<StoreWatch>();
         // Only from then on: Orleans has one limit for every deactivation and migration.
@@ -139,6 +140,8 @@ public sealed class SelfJudgeServer : IAsyncDisposable
         app.MapHosts(options);
         app.MapRuns(options);
         app.MapPages(options);
+        if (served is not null)
+            app.MapServedModels((http, role) => options.Tokens is null || http.User.IsInRole($"{role}"));
         app.MapPrometheusScrapingEndpoint("/metrics").Needs(AccessRole.Metrics, options);
         app.MapOrleansDashboard("/dashboard");
         return new SelfJudgeServer(app, options, free);
@@ -158,6 +161,14 @@ public sealed class SelfJudgeServer : IAsyncDisposable
         _ = _app.Services.GetRequiredService<RunInstruments>();
         _ = _app.Services.GetRequiredService<HealthInstruments>();
         _app.Services.GetRequiredService<FetchedModels>().Clean();
+        try
+        {
+            await (_app.Services.GetService<ServedModels>()?.Open(Grains) ?? Task.CompletedTask);
+        }
+        catch (NoModelHostException)
+        {
+            // Silos start in any order. Requests are refused until a model host has joined.
+        }
     }
 
     /// <summary>Ends when the device of the model host hangs, which only the end of the process helps. Null without a model host.</summary>
@@ -202,6 +213,8 @@ public sealed class SelfJudgeServer : IAsyncDisposable
         }
         silo.AddSelfJudgeGrains(options.ModelHost?.Name);
         silo.AddDashboard();
+        if (Collector.IsNamed)
+            silo.AddActivityPropagation();
         // Beside a model host that keeps every core busy, a turn of a second is nothing to warn of.
         silo.Configure<SchedulingOptions>(o => o.TurnWarningLengthThreshold = TimeSpan.FromSeconds(10));
         CredentialsGate.Configure(silo, options.Credentials!, options.ClusterId);
@@ -249,60 +262,5 @@ public sealed class SelfJudgeServer : IAsyncDisposable
         public Task WaitForStartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
         public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-    }
-}
-
-/// <summary>What a silo needs to carry our grains.</summary>
-public static class SelfJudgeSiloExtensions
-{
-    // A read of the queue waits until there is something; this is how soon the next one follows one that found nothing.
-    private static readonly TimeSpan StreamPollPeriod = TimeSpan.FromMilliseconds(1);
-
-    // Outside training every prompt is a grain of its own, and is never called again. For each the directory's cache would keep a
-    // third of a kilobyte, a million times by default; this is room for those that are called at once.
-    private const int DirectoryCacheSize = 10_000;
-
-    // What has been delivered stays in the stream's cache, half an hour by default: hundreds of megabytes of a run whose steps are
-    // quick. A trainer that is later than this is sent again what it has missed.
-    private static readonly TimeSpan StreamCachePeriod = TimeSpan.FromSeconds(10);
-
-    // The prompts of a step hand over together; so many of them reach the trainer in one call.
-    private const int StreamDeliverySize = 128;
-
-    /// <summary>Registers services, the triplet stream and placement. <paramref name="modelHost"/> is the name of the silo's model host,
-    /// which the caller has registered; null where it has none.</summary>
-    public static ISiloBuilder AddSelfJudgeGrains(this ISiloBuilder silo, string? modelHost)
-    {
-        if (modelHost is not null)
-            silo.Services.PostConfigure<SiloOptions>(o => o.SiloName = ModelHostSilo.NameOf(modelHost));
-        // A strategy takes on the settings of one grain type: a shared one would have those of whichever type came last.
-        silo.Services.AddPlacementFilter<OnModelHostStrategy, OnModelHostDirector>(ServiceLifetime.Transient);
-        silo.Services.AddSelfJudgeExceptions();
-        silo.Services.AddSingleton<OpenCalls>().AddSingleton<IIncomingGrainCallFilter>(s => s.GetRequiredService<OpenCalls>());
-        silo.AddGrainExtension<ISignsOfLife, SignsOfLife>();
-        silo.Services.AddSingleton<DataCatalog>();
-        silo.Services.AddSingleton<ChatJudges>();
-        silo.Services.AddSingleton(s => new FetchedModels(s.GetRequiredService<TimeProvider>()));
-        silo.Services.AddSingleton<RunInstruments>();
-#pragma warning disable RS0030 // Where nobody has registered another, the silo's time is the system's.
-        silo.Services.TryAddSingleton(TimeProvider.System);
-#pragma warning restore RS0030
-        silo.Services.TryAddSingleton(new RunGrainOptions());
-        silo.Services.TryAddSingleton<SiloWatch>();
-        silo.Services.TryAddSingleton(s => ActivatorUtilities.CreateInstance<StateWriter>(s,
-            s.GetRequiredService<RunGrainOptions>().GoesOnByItself));
-        silo.Services.TryAddSingleton(new PromptGrainOptions());
-        silo.Services.TryAddSingleton(new TrainerGrainOptions());
-        silo.AddPersistentStreams(TripletStream.Provider, TripletQueue.Of, stream =>
-        {
-            stream.Configure<HashRingStreamQueueMapperOptions>(queues => queues.Configure(o => o.TotalQueueCount = 1));
-            stream.ConfigurePullingAgent(agent => agent.Configure(o =>
-                (o.GetQueueMsgsTimerPeriod, o.BatchContainerBatchSize) = (StreamPollPeriod, StreamDeliverySize)));
-            stream.Configure<StreamCacheEvictionOptions>(eviction =>
-                eviction.Configure(o => (o.DataMinTimeInCache, o.DataMaxAgeInCache) = (StreamCachePeriod, StreamCachePeriod)));
-            stream.ConfigureStreamPubSub(Orleans.Streams.StreamPubSubType.ImplicitOnly);
-        });
-        silo.Configure<GrainDirectoryOptions>(o => o.CacheSize = DirectoryCacheSize);
-        return silo;
     }
 }

@@ -48,6 +48,9 @@ public sealed record ServerOptions
     /// <summary>Where what callers name may lie; null where that is anywhere.</summary>
     public CallersRoots? Roots { get; init; }
 
+    /// <summary>Models that answer at <see cref="HttpPort"/> in OpenAI's protocol; null serves none.</summary>
+    public ServeOptions? Serve { get; init; }
+
     /// <summary>Whether it ends with one command of a console, so that its pages cannot resume runs.</summary>
     public bool IsEmbedded { get; init; }
 

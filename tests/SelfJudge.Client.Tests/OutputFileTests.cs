@@ -1,5 +1,4 @@
 using SelfJudge.Answering;
-using SelfJudge.Answering.Answers;
 using SelfJudge.Tests.Shared;
 
 namespace SelfJudge.Client.Tests;
@@ -42,18 +41,4 @@ public sealed class OutputFileTests : IDisposable
             Refusal(() => OutputFile.Check(_folder.In("link"), input)));
         Assert.Equal("x", File.ReadAllText(input));
     }
-
-    [Theory]
-    [InlineData("{\"index\":0}\n{\"index\":1}\n", "{\"index\":0}\n{\"index\":1}\n")]
-    [InlineData("{\"index\":0}\n{\"index\":1", "{\"index\":0}\n")] // a line cut short
-    [InlineData("{\"index\":0}\n{\"in", "{\"index\":0}\n")] // before its key was whole
-    [InlineData("{\"index\":0", "")]
-    [InlineData("", "")]
-    public void What_a_crash_has_left_of_a_line_is_cut_off(string text, string whole) =>
-        Assert.Equal(whole, ResultLines.WholeLines("f", text, "{\"index\":", "{\"summary\":"));
-
-    [Fact]
-    public void A_file_of_somebody_else_is_not_cut() =>
-        Assert.Equal("f:3: no line that this command writes; name another file with --out",
-            Refusal(() => ResultLines.WholeLines("f", "a\nb\nnotes", "{\"index\":")));
 }

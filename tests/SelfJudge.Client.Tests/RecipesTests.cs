@@ -1,5 +1,6 @@
 using SelfJudge.Answering;
 using SelfJudge.Preferences.Recipes;
+using SelfJudge.Reproduction;
 using SelfJudge.Tests.Shared;
 
 namespace SelfJudge.Client.Tests;
@@ -68,7 +69,8 @@ public sealed class RecipesTests : IDisposable
     [Fact]
     public void Quick_runs_of_a_stage_have_a_fortieth_of_the_steps_and_say_so()
     {
-        var (whole, quick) = (new StageRuns(_folder.Path, false, ["seed=3"]), new StageRuns(_folder.Path, true, []));
+        var (whole, quick) = (new StageRuns(_folder.Path, false, ["seed=3"], WorldName.Meadow, ShippedRecipes.Load),
+            new StageRuns(_folder.Path, true, [], WorldName.Meadow, ShippedRecipes.Load));
         Assert.Equal("--set seed=3", whole.Departs);
         Assert.Equal("--quick: a fortieth of the steps; these figures mean nothing. ", quick.Departs);
         var steps = whole.RecipeOf("sft").Stages[0].Steps;
@@ -83,7 +85,8 @@ public sealed class RecipesTests : IDisposable
     [Fact]
     public void Runs_in_another_world_lie_apart_and_say_where_their_settings_were_chosen()
     {
-        var (meadow, harbour) = (new StageRuns(_folder.Path, false, []), new StageRuns(_folder.Path, false, [], WorldName.Harbour));
+        var (meadow, harbour) = (new StageRuns(_folder.Path, false, [], WorldName.Meadow, ShippedRecipes.Load), new StageRuns(_folder.Path,
+            false, [], WorldName.Harbour, ShippedRecipes.Load));
         Assert.Equal("", meadow.Departs);
         Assert.Equal("In the built-in world harbour; all settings were chosen on validation prompts of meadow. ", harbour.Departs);
         string[] Folders(StageRuns runs) => [.. runs.Of(runs.RecipeOf("dpo"), "DPO", 1).Select(r => r.Folder)];

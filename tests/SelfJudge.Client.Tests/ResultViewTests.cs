@@ -1,3 +1,4 @@
+using SelfJudge.Answering.Comparisons;
 using SelfJudge.Preferences.Evaluation;
 using SelfJudge.Preferences.Judging;
 using SelfJudge.Preferences.Recipes;

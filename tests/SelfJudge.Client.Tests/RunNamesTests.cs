@@ -1,5 +1,6 @@
 using SelfJudge.Abstractions;
 using SelfJudge.Answering;
+using SelfJudge.Answering.Models;
 using SelfJudge.Tests.Shared;
 
 namespace SelfJudge.Client.Tests;

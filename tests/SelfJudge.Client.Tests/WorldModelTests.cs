@@ -1,4 +1,5 @@
 using SelfJudge.Answering;
+using SelfJudge.Answering.Models;
 using SelfJudge.Modeling.Hosting;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Tests.Shared;

@@ -4,6 +4,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
 using Orleans.Configuration;
 using SelfJudge.Abstractions;
+using SelfJudge.Grains.Replicas;
 using SelfJudge.Hosting.Clustering;
 using SelfJudge.Modeling.Hosting;
 using SelfJudge.Preferences.Recipes;
@@ -31,7 +32,7 @@ public sealed class SiloEndTests
         });
         await server.StartAsync();
         var replica = server.Grains.GetGrain<IPolicyReplicaGrain>("real");
-        await replica.Load(new ModelReference("model", null, new InitialModelSettings
+        await server.Grains.GetGrain<IModelLoaderGrain>("real").Load(new ModelReference("model", null, new InitialModelSettings
         {
             HiddenSize = 16,
             IntermediateSize = 24,
@@ -42,7 +43,7 @@ public sealed class SiloEndTests
             InitializerRange = 0.02f,
             Seed = 1,
             World = WorldName.Meadow,
-        }, null, "world"));
+        }, null, "world"), owner: null);
         var half = replica.Sample(new SampleRequest("model", [new Turn(Role.User, "name a fruit")], [1], new SamplingOptions(),
             new Cohort("batch", 2, 0)), CancellationToken.None);
         await Task.Delay(TimeSpan.FromSeconds(1));

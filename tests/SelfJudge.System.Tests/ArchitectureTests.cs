@@ -10,7 +10,8 @@ public sealed partial class ArchitectureTests
     private static readonly string[] Layers =
     [
         "SelfJudge.ChatTemplates", "SelfJudge.Preferences", "SelfJudge.CommandLine", "SelfJudge.Modeling", "SelfJudge.World",
-        "SelfJudge.Abstractions", "SelfJudge.Runs", "SelfJudge.Grains", "SelfJudge.Answering", "SelfJudge.Hosting",
+        "SelfJudge.Abstractions", "SelfJudge.Runs", "SelfJudge.Reproduction", "SelfJudge.Grains", "SelfJudge.Answering",
+            "SelfJudge.Hosting",
     ];
 
     private static readonly string Sources = Path.GetFullPath(Path.Combine(Path.GetDirectoryName(ThisFile())!, "..", "..", "src"));

@@ -39,7 +39,8 @@ public sealed partial class ErrorTests
     [InlineData("--out '': must not be empty", "train", "--recipe", "x", "--out", "")]
     [InlineData("--recipe '': must not be empty", "train", "--recipe", "")]
     [InlineData("prompts '': must not be empty", "submit", "", "--out", "x")]
-    [InlineData("tarin is not a command of 'selfjudge': known are demo, jsft, train, plan, submit, compare, evaluate, generate, chat, "
+    [InlineData("tarin is not a command of 'selfjudge': known are demo, jsft, train, plan, submit, compare, evaluate, serve, generate, "
+        + "chat, "
         + "judge, score, convert, recipes, data, reproduce, certificates, cluster, ui, completion, runs, show, watch, cancel, resume, "
             + "tokenize, "
         + "detokenize",

@@ -15,7 +15,7 @@ public sealed class TypeDocumentationTests
         [.. Directory.GetFiles(Folder, "SelfJudge.*.dll").Select(p => Path.GetFileNameWithoutExtension(p)).Order(StringComparer.Ordinal)];
 
     [Fact]
-    public void Every_library_is_looked_at() => Assert.Equal(10, Libraries.Count);
+    public void Every_library_is_looked_at() => Assert.Equal(11, Libraries.Count);
 
     [Theory]
     [MemberData(nameof(Libraries))]

@@ -9,7 +9,7 @@ const programs = [];
 
 // Starts a console, and gives the address in the first line that begins so.
 function start(line, ...words) {
-  const program = spawn(SELFJUDGE, [...words, "--port", "0"], { stdio: ["ignore", "pipe", "inherit"] });
+  const program = spawn(SELFJUDGE, [...words, ...(words[0] === "serve" ? ["--listen", "127.0.0.1:0"] : ["--port", "0"])], { stdio: ["ignore", "pipe", "inherit"] });
   programs.push(program);
   let said = "";
   return new Promise((resolve, reject) => {
@@ -104,6 +104,16 @@ try {
   await page.locator(".stored .card").last().scrollIntoViewIfNeeded();
   await look("stored", ".stored[open] .matches td");
   await page.pdf({ path: `${PICTURES}/report.pdf` });
+
+  // A person asks the run's model, and gets the sample that won.
+  await page.goto(await start("try them at", "serve", "--model", "done"));
+  await page.locator("option").waitFor({ state: "attached" });
+  await page.getByLabel("Your message").fill(triplets[0].prompt.at(-1).content + " <img src=x onerror=alert(1)>");
+  await press("Ask");
+  await look("play", "h2:text('The answer is sample')");
+  const winner = Number((await page.innerText("h2")).split(" ").at(-1));
+  assert.equal(await page.textContent("#answer"), await page.locator("#drawn .said").nth(winner - 1).textContent());
+  assert.equal(await page.locator("#bracket .score").count(), 3);
 
   await page.goto(past);
   await Promise.all([page.waitForResponse(/prune$/), press("Prune done")]);

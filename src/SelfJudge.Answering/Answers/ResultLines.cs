@@ -6,9 +6,11 @@ namespace SelfJudge.Answering.Answers;
 internal static class ResultLines
 {
     /// <summary>The file's results, one at a time. Once all are read, a last line that a crash has cut short is removed.</summary>
+    /// <param name="beginning">How every result's line begins. A file that ends in anything else is not cut.</param>
     /// <param name="parse">Is given each line's place, from 0, and its text.</param>
+    /// <param name="summary">How a last line begins that sums the others up. It is removed too, since it will be written anew.</param>
     /// <exception cref="UserError">The file ends in something that is no beginning of such a line.</exception>
-    public static IEnumerable<T> Read<T>(string file, string beginning, Func<int, string, T> parse)
+    public static IEnumerable<T> Read<T>(string file, string beginning, Func<int, string, T> parse, string? summary = null)
     {
         if (!File.Exists(file))
             yield break;
@@ -17,7 +19,7 @@ internal static class ResultLines
         var count = 0;
         using (var stream = File.OpenRead(file))
             for (int next; (next = stream.ReadByte()) >= 0;)
-                if (next != '\n')
+                if (next != '\n' || stream.Position == stream.Length && line.Length > 0 && Begins(Text(), summary))
                     line.WriteByte((byte)next);
                 else if (line.Length > 0)
                 {
@@ -26,26 +28,26 @@ internal static class ResultLines
                 }
         if (line.Length == 0)
             yield break;
-        CheckRest(file, count + 1, Text(), [beginning]);
+        if (!Begins(Text(), beginning) && !Begins(Text(), summary))
+            throw new UserError($"{file}:{count + 1}: no line that this command writes; name another file with --out");
         using var cut = File.OpenWrite(file);
         cut.SetLength(cut.Length - line.Length);
     }
 
-    /// <summary>
-    /// What is whole in the text of a file of one JSON object a line. Behind its last line break may stand what a crash has left
-    /// of a line that began with one of <paramref name="beginnings"/>: no other file is cut.
-    /// </summary>
-    /// <exception cref="UserError">Something else stands there.</exception>
-    public static string WholeLines(string file, string text, params IReadOnlyList<string> beginnings)
+    /// <summary>Opens the file for further lines.</summary>
+    /// <exception cref="UserError">It cannot be written.</exception>
+    public static StreamWriter Append(string file)
     {
-        var whole = text[..(text.LastIndexOf('\n') + 1)];
-        CheckRest(file, whole.Count(c => c == '\n') + 1, text[whole.Length..], beginnings);
-        return whole;
+        try
+        {
+            return new StreamWriter(file, append: true) { AutoFlush = true };
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            throw new UserError($"--out {file} cannot be written: {e.Message}");
+        }
     }
 
-    private static void CheckRest(string file, int line, string rest, IReadOnlyList<string> beginnings)
-    {
-        if (!beginnings.Any(b => rest.StartsWith(b, StringComparison.Ordinal) || b.StartsWith(rest, StringComparison.Ordinal)))
-            throw new UserError($"{file}:{line}: no line that this command writes; name another file with --out");
-    }
+    private static bool Begins(string text, string? beginning) => beginning is not null
+        && (text.StartsWith(beginning, StringComparison.Ordinal) || beginning.StartsWith(text, StringComparison.Ordinal));
 }

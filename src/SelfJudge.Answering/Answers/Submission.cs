@@ -39,7 +39,7 @@ internal sealed class Submission(IReadOnlyList<IReadOnlyList<Turn>> prompts, Sub
     /// <exception cref="UserError">The file cannot be written, the cluster has no model host, or a prompt failed.</exception>
     public async Task Run(IGrainFactory grains, int done, Action<PromptResult> finished, CancellationToken cancellation)
     {
-        await using var file = Open();
+        await using var file = ResultLines.Append(output);
         using var hosts = _answerer.Hosts(grains);
         await hosts.Open();
         var playing = new Queue<(int Index, Task<PromptOutcome> Outcome)>();
@@ -64,20 +64,7 @@ internal sealed class Submission(IReadOnlyList<IReadOnlyList<Turn>> prompts, Sub
                     + $"{index} before it are in {output}; run the same command to continue");
             }
             await file.WriteLineAsync((result with { Id = Ids.ElementAtOrDefault(index) }).ToJson());
-            await file.FlushAsync(cancellation);
             finished(result);
-        }
-    }
-
-    private StreamWriter Open()
-    {
-        try
-        {
-            return new StreamWriter(output, append: true);
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            throw new UserError($"--out {output} cannot be written: {e.Message}");
         }
     }
 

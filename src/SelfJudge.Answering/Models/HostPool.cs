@@ -40,7 +40,7 @@ internal sealed class HostPool(IGrainFactory grains, IReadOnlyList<ModelReferenc
         if (isOneEnough)
             await Do(0, _ => Task.FromResult(true), CancellationToken.None);
         else
-            await Task.WhenAll((_hosts = await Hosts()).Select(Load));
+            await UseAll();
     }
 
     public void Dispose()
@@ -91,7 +91,15 @@ internal sealed class HostPool(IGrainFactory grains, IReadOnlyList<ModelReferenc
     private async Task<IReadOnlyList<string>> Hosts()
     {
         var hosts = await grains.GetGrain<IModelHostsGrain>(0).List();
-        return hosts.Count > 0 ? hosts : throw new UserError("the cluster has no model host: start a silo with one");
+        return hosts.Count > 0 ? hosts : throw new NoModelHostException();
+    }
+
+    // A host that joins gets work once it has the models.
+    private async Task UseAll()
+    {
+        var hosts = await Hosts();
+        await Task.WhenAll(hosts.Select(Load));
+        _hosts = hosts;
     }
 
     private async Task Load(string host)
@@ -116,6 +124,8 @@ internal sealed class HostPool(IGrainFactory grains, IReadOnlyList<ModelReferenc
                 var now = await grains.GetGrain<IManagementGrain>(0).GetDetailedHosts(onlyActive: true).WaitAsync(LookPeriod);
                 if (before.ExceptBy(now.Select(s => s.SiloAddress), s => s.SiloAddress).Any(HasAPart))
                     Interlocked.Exchange(ref _lost, New()).SetResult();
+                if (!isOneEnough && before.Length > 0 && now.ExceptBy(before.Select(s => s.SiloAddress), s => s.SiloAddress).Any())
+                    UseAll().Ignore();
                 before = now;
             }
             catch (Exception) when (!_over.IsCancellationRequested)

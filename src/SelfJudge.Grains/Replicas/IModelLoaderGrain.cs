@@ -12,9 +12,10 @@ namespace SelfJudge.Grains.Replicas;
 public interface IModelLoaderGrain : IGrainWithStringKey
 {
     /// <summary>Loads a model from its folder if this silo has identical files there, and otherwise from a copy that it fetches.</summary>
+    /// <param name="owner">Null takes the folder as this silo sees it.</param>
     /// <returns>Whether the model is loaded. If not, the copy is still being fetched and the caller should ask again.</returns>
     [Alias("Load"), ResponseTimeout(LongCalls.Limit)]
-    Task<bool> Load(ModelReference model, IModelOwner owner);
+    Task<bool> Load(ModelReference model, IModelOwner? owner);
 
     /// <summary>The first template that differs or is missing on this silo; null if all are the same.</summary>
     [Alias("FindOther")]

@@ -13,11 +13,11 @@ namespace SelfJudge.Grains.Replicas;
 [Reentrant, OnModelHost(byKey: true), Immovable, GrainType("model-loader")]
 public sealed class ModelLoaderGrain(IModelHost host, FetchedModels fetched) : Grain, IModelLoaderGrain
 {
-    public async Task<bool> Load(ModelReference model, IModelOwner owner)
+    public async Task<bool> Load(ModelReference model, IModelOwner? owner)
     {
         if (host.Status.Models.Contains(model.Id))
             return true;
-        if (model.Folder is { } folder && !await IsSame(folder, owner))
+        if (model.Folder is { } folder && owner is not null && !await IsSame(folder, owner))
             try
             {
                 if (await owner.FilesOf(folder) is not { } files)

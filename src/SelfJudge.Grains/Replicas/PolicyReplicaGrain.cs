@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using System.Threading.Channels;
 using Orleans.Concurrency;
 using Orleans.Placement;
 using SelfJudge.Abstractions;
@@ -6,6 +7,7 @@ using SelfJudge.Grains.Placement;
 using SelfJudge.Modeling.Hosting;
 using SelfJudge.Modeling.Learning;
 using SelfJudge.Modeling.Sampling;
+using SelfJudge.Preferences.Sampling;
 using SelfJudge.Runs.Judging;
 
 namespace SelfJudge.Grains.Replicas;
@@ -14,38 +16,41 @@ namespace SelfJudge.Grains.Replicas;
 [Reentrant, OnModelHost(byKey: true), Immovable, GrainType("policy-replica")]
 public sealed class PolicyReplicaGrain(IModelHost host) : Grain, IPolicyReplicaGrain
 {
-    public Task Load(ModelReference model) => host.LoadAsync(model.Id, model.ToSource(), CancellationToken.None);
-
     // Use the thread pool: the grain's own thread would decode a batch's samples one by one while the device waits.
     public Task<SampleResponse> Sample(SampleRequest request, CancellationToken cancellation) => Task.Run(async () =>
     {
         var encoder = host.EncoderOf(request.Model);
         var prompt = encoder.EncodePrompt(request.Turns, request.Sampling.MaxNewTokens);
         var sampled = await HostCalls.WithBackOff(host.Time, () =>
-            host.SampleAsync(request.Model, Asked(request, prompt), request.Cohort, cancellation), cancellation);
+            host.SampleAsync(request.Model, Asked(prompt, request.Seeds, request.Sampling), request.Cohort, cancellation), cancellation);
         return new SampleResponse(prompt,
             [.. sampled.Select(s => new Completion(s.Ids, s.LogProbs, s.Finish, s.Seed, s.PolicyVersion, encoder.Tokenizer.Decode(s.Ids)))],
             encoder.Tokenizer.Fingerprint);
     }, cancellation);
 
-    public async IAsyncEnumerable<string> Stream(SampleRequest request, [EnumeratorCancellation] CancellationToken cancellation)
+    public async Task<IReadOnlyList<ReplyPiece>> Reply(ReplyRequest request, CancellationToken cancellation)
     {
-        var encoder = host.EncoderOf(request.Model);
-        var prompt = Asked(request, encoder.EncodePrompt(request.Turns, request.Sampling.MaxNewTokens));
-        var (ids, shown) = (new List<int>(), "");
-        await foreach (var id in host.StreamAsync(request.Model, prompt, cancellation))
+        var pieces = new List<ReplyPiece>();
+        await Write(request, pieces.Add, cancellation);
+        return [.. pieces.Where(p => p.IsEcho), .. ReplyPiece.Join(pieces.Where(p => !p.IsEcho))];
+    }
+
+    public async IAsyncEnumerable<ReplyPiece> Stream(ReplyRequest request, [EnumeratorCancellation] CancellationToken cancellation)
+    {
+        using var abandoned = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        var pieces = Channel.CreateUnbounded<ReplyPiece>(); // bounded by the length that is asked for
+        var writing = Write(request, piece => pieces.Writer.TryWrite(piece), abandoned.Token);
+        _ = writing.ContinueWith(_ => pieces.Writer.Complete(), TaskScheduler.Default);
+        try
         {
-            ids.Add(id);
-            // Decode all ids each time, because the text of a token depends on the tokens before it.
-            var text = encoder.Tokenizer.Decode(ids);
-            if (text.Length <= shown.Length || text[^1] == '\uFFFD' || !text.StartsWith(shown, StringComparison.Ordinal))
-                continue;
-            yield return text[shown.Length..];
-            shown = text;
+            await foreach (var piece in pieces.Reader.ReadAllAsync(cancellation))
+                yield return piece;
+            await writing;
         }
-        // The remaining bytes are an incomplete character, and no further token will complete it.
-        if (encoder.Tokenizer.Decode(ids) is var whole && whole.Length > shown.Length && whole.StartsWith(shown, StringComparison.Ordinal))
-            yield return whole[shown.Length..];
+        finally
+        {
+            await abandoned.CancelAsync();
+        }
     }
 
     public async Task<LogProbsResponse> LogProbs(LogProbsRequest request, CancellationToken cancellation)
@@ -64,6 +69,13 @@ public sealed class PolicyReplicaGrain(IModelHost host) : Grain, IPolicyReplicaG
             host.DescriptionOf(request.Model).Config.MaxPositionEmbeddings);
     }
 
-    private static SamplePrompt Asked(SampleRequest request, int[] prompt) =>
-        new(prompt, request.Seeds, request.Sampling) { Caller = RequestContext.Get(SelfJudgeCluster.CallerKey) as string ?? "" };
+    private static SamplePrompt Asked(int[] prompt, IReadOnlyList<ulong> seeds, SamplingOptions sampling) =>
+        new(prompt, seeds, sampling) { Caller = RequestContext.Get(SelfJudgeCluster.CallerKey) as string ?? "" };
+
+    private Task<SampledSequence[]> Write(ReplyRequest request, Action<ReplyPiece> write, CancellationToken cancellation) => Task.Run(() =>
+    {
+        var writer = new ReplyWriter(request, host.EncoderOf(request.Model), write);
+        var prompt = Asked(writer.Prompt, request.Seeds, request.Sampling) with { Watcher = writer };
+        return HostCalls.WithBackOff(host.Time, () => host.SampleAsync(request.Model, prompt, null, cancellation), cancellation);
+    }, cancellation);
 }

@@ -90,7 +90,7 @@ internal sealed class RunComparison(string runId, RunRequest request, Recipe rec
         var stage = judge.Judge switch { JudgeRef.Stage own => own.Of, JudgeRef.Start => null, _ => RunEvaluation.StageOf(baseline.Name) };
         var loaded = await grains.GetGrain<ITrainerGrain>(runId).EnsureLoaded(request, stage);
         foreach (var model in source.Models)
-            await grains.GetGrain<IPolicyReplicaGrain>(loaded.Host).Load(model);
+            await grains.GetGrain<IModelLoaderGrain>(loaded.Host).Load(model, owner: null);
         return new ReplicaJudge(grains.GetGrain<IJudgeReplicaGrain>(loaded.Host), source.Id, recipe.Judge.Templates);
     }
 }

@@ -1,5 +1,4 @@
 using SelfJudge.Abstractions;
-using SelfJudge.Modeling.Files;
 using SelfJudge.Preferences.Data;
 using SelfJudge.Preferences.Evaluation;
 using SelfJudge.Preferences.Judging;
@@ -17,11 +16,11 @@ using SelfJudge.World;
 namespace SelfJudge.Grains.Runs;
 
 /// <summary>The end of a run: every stage's model answers held-out prompts, some of them by tournament too, a judge compares the answers,
-/// and result and report are written.</summary>
+/// and the outcome is written.</summary>
 internal sealed class RunEvaluation(string runId, RunRequest request, Recipe recipe, RunFolder folder, IReadOnlyList<StageSummary> stages,
     TrainingData data, IGrainFactory grains, PhaseMeter phase, Action<string> warn)
 {
-    private const int ExamplePrompts = 6, BracketSamples = 8, TripletsOfStage = 3;
+    private const int BracketSamples = 8;
 
     private readonly EvaluationHosts _hosts = new(runId, request, recipe, stages, grains, warn);
     private readonly HostLog _log = new(folder);
@@ -57,7 +56,7 @@ internal sealed class RunEvaluation(string runId, RunRequest request, Recipe rec
         var evaluation = recipe.Evaluation;
         // Data with only prompts has no held-out set: show the answers to some training prompts, and measure nothing.
         var isShownOnly = evaluation is null && _worldPrompts is null;
-        _prompts = isShownOnly ? [.. Enumerable.Range(0, Math.Min(ExamplePrompts, data.PromptCount ?? ExamplePrompts))
+        _prompts = isShownOnly ? [.. Enumerable.Range(0, data.PromptCount ?? int.MaxValue).Take(RunOutcome.Examples)
             .Select(i => data.Prompt(i))]
             : evaluation is null ? [] : _worldPrompts is not null ? [.. _worldPrompts.Select(WorldTrainingData.ToTurns)]
             : [.. data.HeldOutPrompts.Take(recipe.EvaluatedPrompts ?? int.MaxValue)];
@@ -76,14 +75,6 @@ internal sealed class RunEvaluation(string runId, RunRequest request, Recipe rec
 
     private async Task Report(Func<double> elapsed)
     {
-        var judges = stages.Where(s => s.Judge.Count > 0)
-            .Select(s =>
-            new JudgeResult(s.Name, s.Judge["judge/accuracy"], s.Judge["judge/swap_consistency"], s.Judge["judge/position_bias"],
-            s.Judge["judge/tie_rate"], s.Judge["judge/ab_mass"],
-            s.Judge.Where(f => f.Key.StartsWith(JudgeMetrics.AccuracyOf, StringComparison.Ordinal))
-                .ToDictionary(f => f.Key[JudgeMetrics.AccuracyOf.Length..], f => f.Value))).ToList();
-        var mainJudge = judges.Find(j => recipe.Stages.Any(s => s.Name == j.Stage && s.Spec.TeachesJudging));
-        var triplets = stages.Aggregate(TripletCounts.None, (sum, s) => sum + s.Triplets);
         var baseline = _scores.Find(s => s.Name == recipe.Evaluation?.Baseline);
         using var comparison = baseline is null ? null
             : new RunComparison(runId, request, recipe, EvaluationJudge.Of(recipe), _prompts, baseline, grains, phase);
@@ -99,44 +90,16 @@ internal sealed class RunEvaluation(string runId, RunRequest request, Recipe rec
                 RankCorrelation = quality?.RankCorrelation,
                 TieRate = quality?.TieRate,
             });
-        var checks = stages.Where(s => s.JudgeCheck is not null).Select(s => CheckOf(s.Name, JudgeCheck.Of(s.JudgeCheck!))).ToList();
-        List<MetricsRow> metrics = [.. MetricsLog.Read(folder.Metrics)];
-        var result = new RunResult
+        await new RunOutcome(recipe, folder, stages)
         {
-            RunId = folder.Name,
-            Name = recipe.Name,
-            Seed = recipe.Seed,
-            TotalSeconds = elapsed(),
-            JudgeAccuracy = mainJudge?.Accuracy,
-            JudgeSwapConsistency = mainJudge?.SwapConsistency,
-            Stages = [.. stages.Select(s =>
-                new StageResult(s.Name, recipe.Stages.Single(r => r.Name == s.Name).Spec.Name, s.Seconds, s.Tokens,
-                    s.Tokens / Math.Max(1e-9, s.Seconds), s.TrainedParameters, s.Output, s.ModelStep))],
-            Judges = judges,
-            JudgeChecks = checks,
-            Health = RunHealth.Of(recipe, checks, metrics),
-            Interruptions = [.. InterruptionLog.Read(folder)],
-            Hosts = [.. HostLog.Read(folder)],
+            Prompts = _prompts,
+            Scores = _scores,
+            Answers = _answers,
             Policies = policies,
-            EvaluationJudge = comparison?.Judge(),
             SelfRejection = selfRejection,
-            Triplets = triplets,
-            Examples = _scores.Count == 0 ? []
-                : [.. Enumerable.Range(0, Math.Min(ExamplePrompts, _prompts.Count))
-                .Select(i => i * _prompts.Count / Math.Min(ExamplePrompts, _prompts.Count))
-                .Select(i => new ExampleResult(_prompts[i][^1].Content, [.. _scores.Select(s => s.Answer(i))]))],
+            EvaluationJudge = comparison?.Judge(),
             Bracket = _bracket,
-            SampledTriplets = await SampledTriplets(),
-            IsHeldOut = recipe.Evaluation is not null || _prompts.Count == 0,
-            Recipe = RecipeFile.Render(recipe),
-            Environment = new EnvironmentResult(string.Join(", ", stages.Select(s => s.Device).Distinct()), stages.Max(s => s.Workers),
-                System.Runtime.InteropServices.RuntimeInformation.FrameworkDescription,
-                typeof(RunEvaluation).Assembly.GetName().Version!.ToString(3)),
-        };
-        if (_answers.Count > 0)
-            AtomicFolder.WriteFile(folder.Answers, string.Concat(_answers.Select(a => a.ToJson() + "\n")));
-        AtomicFolder.WriteFile(folder.Report, await HtmlReport.Render(result, metrics, [.. BracketLog.Read(folder)]));
-        AtomicFolder.WriteFile(folder.Result, result.ToJson());
+        }.Write(elapsed());
     }
 
     private async Task Evaluate(string stage, IReadOnlyList<int> selfRejection)
@@ -188,21 +151,6 @@ internal sealed class RunEvaluation(string runId, RunRequest request, Recipe rec
         }
     }
 
-    private JudgeCheckResult CheckOf(string stage, JudgeCheck check) =>
-        new JudgeCheckResult
-        {
-            Stage = stage,
-            Judge = recipe.JudgeOf(recipe.Stages.Single(s => s.Name == stage)).Called,
-            Pairs = check.Pairs,
-            Seconds = check.Seconds,
-            Accuracy = check.Accuracy,
-            AccuracyCi95 = [check.Interval.Low, check.Interval.High],
-            SwapConsistency = check.SwapConsistency,
-            PositionBias = check.PositionBias,
-            TieRate = check.TieRate,
-            Warning = check.FindProblem(recipe.Judge.GateSwapConsistency),
-        };
-
     private static List<WorldPrompt> WorldPromptsOf(Recipe recipe)
     {
         var prompts = BuiltInWorld.Of(recipe.Data.World).Prompts;
@@ -221,24 +169,6 @@ internal sealed class RunEvaluation(string runId, RunRequest request, Recipe rec
 
     private BracketResult BracketOf(string stage, PromptOutcome outcome) =>
         new(stage, _prompts[outcome.Index][^1].Content, [.. outcome.Completions.Select(c => c.Text)], outcome.Bracket);
-
-    // Takes the first, a middle and the last triplet of every stage that made any.
-    private async Task<IReadOnlyList<TripletExample>> SampledTriplets() =>
-        [.. (await TripletLog.ReadAll(folder)).GroupBy(t => t.Stage).SelectMany(g => g.DistinctBy(t => t.Step).ToList() is var steps
-            ? Enumerable.Range(0, TripletsOfStage).Select(i => i * (steps.Count - 1) / (TripletsOfStage - 1)).Distinct()
-                .Select(i => steps[i]) : [])
-            .Select(t => new TripletExample
-            {
-                Stage = t.Stage,
-                Step = t.Step,
-                Prompt = t.Prompt[^1].Content,
-                Chosen = t.Chosen[0].Content,
-                Rejected = t.Rejected[0].Content,
-                ChosenScore = t.ChosenScore,
-                RejectedScore = t.RejectedScore,
-                OrdersAgree = t.OrdersAgree,
-                Prior = t.Prior,
-            })];
 
     // 1, 2, 4, … and the number itself.
     private static IEnumerable<int> Powers(int samples) =>

@@ -1,6 +1,7 @@
 using SelfJudge.Modeling.Decoders;
 using SelfJudge.Modeling.Kernels;
 using SelfJudge.Modeling.Learning;
+using SelfJudge.Modeling.Sampling;
 using SelfJudge.Modeling.Tensors;
 using SelfJudge.Modeling.Workers;
 
@@ -30,6 +31,9 @@ internal sealed class BatchRunner(ModelHostOptions options, HostDevice device, M
 
     /// <summary>Tokens that are held of what was read last.</summary>
     public int HeldTokens => _prefixes?.Cache.Count ?? 0;
+
+    /// <summary>What is in generation or waits for room.</summary>
+    public IEnumerable<GenerationJob> Jobs => store.Models.SelectMany(m => m.Lanes).SelectMany(lane => lane.Jobs);
 
     /// <summary>Divides the samples that begin among the lanes of their model.</summary>
     public void Admit(Admission admission)
@@ -151,7 +155,7 @@ internal sealed class BatchRunner(ModelHostOptions options, HostDevice device, M
 
     private HashSet<string> SmallCallers()
     {
-        var loads = store.Models.SelectMany(m => m.Lanes).SelectMany(lane => lane.Requests)
+        var loads = Jobs.Select(job => job.Request)
             .AggregateBy(request => request.Caller, 0L, (samples, request) => samples + request.Seeds.Count).ToList();
         var largest = loads.Max(load => (long?)load.Value);
         return [.. loads.Where(load => load.Value * SmallShare <= largest).Select(load => load.Key)];

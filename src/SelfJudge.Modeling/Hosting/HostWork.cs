@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using SelfJudge.Modeling.Learning;
 using SelfJudge.Modeling.Sampling;
 using SelfJudge.Modeling.Tokenizers;
@@ -29,7 +30,10 @@ internal sealed record GenerateWork(string Model, GenerationJob Job, Cohort? Coh
 /// A forward pass that reads something off each of its sequences and changes nothing. Such requests on one model join into one
 /// batch, by kind.
 /// </summary>
-internal abstract record ReadWork(string Model, Cohort? Cohort) : HostWork(Model, Cohort);
+internal abstract record ReadWork(string Model, Cohort? Cohort) : HostWork(Model, Cohort)
+{
+    public ActivityContext Trace { get; } = Activity.Current?.Context ?? default;
+}
 
 /// <summary>What is read off each item by itself, whatever it is batched with.</summary>
 internal abstract record ReadWork<TItem, TResult>(string Model, IReadOnlyList<TItem> Items, TaskCompletionSource<TResult[]> Completion,

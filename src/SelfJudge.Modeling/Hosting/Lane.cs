@@ -29,7 +29,7 @@ internal sealed class Lane(DecoderModel model, int maxForwardTokens, CacheBudget
     public long CacheBytes => (_engine?.Cache.Blocks ?? 0) * _blockBytes;
 
     /// <summary>What is in generation and in waiting.</summary>
-    public IEnumerable<SamplePrompt> Requests => _running.Union(_waiting).Select(job => job.Request);
+    public IEnumerable<GenerationJob> Jobs => _running.Union(_waiting);
 
     public void Add(GenerationJob job) => _waiting.Enqueue(job);
 

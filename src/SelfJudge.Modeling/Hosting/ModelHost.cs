@@ -87,8 +87,13 @@ public sealed class ModelHost : IModelHost, IDisposable
     public Task SaveAsync(string model, string folder, string baseModelName, string origin = "") =>
         RunExclusive(model, () => Store.Save(model, folder, baseModelName, origin));
 
-    public Task<SampledSequence[]> SampleAsync(string model, SamplePrompt prompt, Cohort? cohort, CancellationToken cancellation) =>
-        Sample(model, prompt, cohort, null, cancellation);
+    public Task<SampledSequence[]> SampleAsync(string model, SamplePrompt prompt, Cohort? cohort, CancellationToken cancellation)
+    {
+        RequestChecks.Sampling(Find(model), prompt);
+        var job = new GenerationJob(prompt, cancellation);
+        Enqueue(new GenerateWork(model, job, cohort));
+        return job.Result;
+    }
 
     public async IAsyncEnumerable<int> StreamAsync(string model, SamplePrompt prompt,
         [EnumeratorCancellation] CancellationToken cancellation)
@@ -97,7 +102,7 @@ public sealed class ModelHost : IModelHost, IDisposable
             throw new ArgumentException($"a stream is of one sample; asked for are {prompt.Seeds.Count}");
         using var abandoned = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         var tokens = Channel.CreateUnbounded<int>(); // bounded by the length that is asked for
-        var sampled = Sample(model, prompt, null, token => tokens.Writer.TryWrite(token), abandoned.Token);
+        var sampled = SampleAsync(model, prompt with { Watcher = new TokenWriter(tokens) }, null, abandoned.Token);
         _ = sampled.ContinueWith(s => tokens.Writer.TryComplete(s.Exception?.InnerException),
             CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
         try
@@ -225,15 +230,6 @@ public sealed class ModelHost : IModelHost, IDisposable
         return true;
     });
 
-    private Task<SampledSequence[]> Sample(string model, SamplePrompt prompt, Cohort? cohort, Action<int>? onToken,
-        CancellationToken cancellation)
-    {
-        RequestChecks.Sampling(Find(model), prompt);
-        var job = new GenerationJob(prompt, cancellation, onToken);
-        Enqueue(new GenerateWork(model, job, cohort));
-        return job.Result;
-    }
-
     private void Enqueue(HostWork work)
     {
         lock (_gate)
@@ -282,10 +278,12 @@ public sealed class ModelHost : IModelHost, IDisposable
                 _runner.Admit(admission);
                 break;
             case Reading reading:
-                Meter.Measure(WorkKind.Judging, () => _runner.Read(reading));
+                BatchSpans.Around("judging batch", Name, reading.Work.Select(work => work.Trace),
+                    () => Meter.Measure(WorkKind.Judging, () => _runner.Read(reading)));
                 break;
             case GenerationSlice:
-                Meter.Measure(WorkKind.Sampling, _runner.Generate);
+                BatchSpans.Around("sampling batch", Name, _runner.Jobs.Select(job => job.Trace),
+                    () => Meter.Measure(WorkKind.Sampling, _runner.Generate));
                 break;
             case ExclusiveStep { Work: var work }:
                 Meter.Measure(work.Kind, () => _runner.RunAlone(work));
@@ -293,5 +291,10 @@ public sealed class ModelHost : IModelHost, IDisposable
             default:
                 throw new InvalidOperationException($"a host does not know what {step.GetType().Name} is");
         }
+    }
+
+    private sealed class TokenWriter(ChannelWriter<int> tokens) : SampleWatcher
+    {
+        public override bool Drawn(int sample, ScoredToken token, FinishReason? finish) => !tokens.TryWrite(token.Id);
     }
 }

@@ -15,6 +15,8 @@ namespace SelfJudge.Modeling.Sampling;
 /// </summary>
 public sealed class GenerationEngine(DecoderModel model, int maxPrefillTokens) : IDisposable
 {
+    private const int ScoredRows = 96;
+
     private readonly TokenSampler _sampler = new();
     private readonly List<Row> _rows = [];
 
@@ -47,7 +49,9 @@ public sealed class GenerationEngine(DecoderModel model, int maxPrefillTokens) :
             var samples = Array.ConvertAll(chunk, i => jobs[i].Samples.GetOffsetAndLength(jobs[i].Job.Request.Seeds.Count));
             var slots = Array.ConvertAll(samples, s => Cache.Take(s.Length));
             var batch = PackedBatch.Of(Array.ConvertAll(requests, r => (ReadOnlyMemory<int>)r.Prompt));
-            var logits = Ops.Floats(Logits(batch, Array.ConvertAll(slots, s => s[0])));
+            var firstSlots = Array.ConvertAll(slots, s => s[0]);
+            var logits = Ops.Floats(Array.Exists(requests, r => r.Watcher is { ScoresPrompt: true })
+                ? ScorePrompts(requests, batch, firstSlots) : Logits(batch, firstSlots));
             for (var i = 0; i < chunk.Length; i++)
             {
                 Cache.Fork(slots[i][0], slots[i][1..]);
@@ -95,6 +99,28 @@ public sealed class GenerationEngine(DecoderModel model, int maxPrefillTokens) :
         return Ops.ToHost(model.Logits(model.Hidden(batch, Cache, slots, last)));
     }
 
+    // The same for prompts of which some are scored at every position, a block of logits at a time.
+    private Tensor ScorePrompts(SamplePrompt[] requests, PackedBatch batch, int[] slots)
+    {
+        var (hidden, last) = (model.Hidden(batch, Cache, slots, null), ScalarReadings.LastRows(batch));
+        foreach (var (request, end) in requests.Zip(last))
+        {
+            if (request.Watcher is not { ScoresPrompt: true } watcher)
+                continue;
+            var (count, scored) = (request.Prompt.Length - 1, new List<ScoredToken>());
+            for (var start = 0; start < count; start += ScoredRows)
+            {
+                using var scope = Ops.Scope();
+                var rows = Math.Min(ScoredRows, count - start);
+                var logits = Ops.Floats(Ops.ToHost(model.Logits(hidden.narrow(0, end - count + start, rows))));
+                for (var i = 0; i < rows; i++)
+                    scored.Add(_sampler.Score(RowOf(logits, i), request.Prompt[start + i + 1], watcher.Alternatives));
+            }
+            watcher.Read(scored);
+        }
+        return Ops.ToHost(model.Logits(Ops.Rows(hidden, Ops.FromArray(last, hidden.device))));
+    }
+
     private ReadOnlySpan<float> RowOf(ReadOnlySpan<float> logits, int row) =>
         logits.Slice(row * model.Config.VocabSize, model.Config.VocabSize);
 
@@ -103,14 +129,16 @@ public sealed class GenerationEngine(DecoderModel model, int maxPrefillTokens) :
         var (token, logProb) = _sampler.Draw(logits, row.Job.Request.Options, CounterRandom.Uniform(row.Seed, (ulong)row.Ids.Count));
         row.Ids.Add(token);
         row.LogProbs.Add(logProb);
-        row.Job.Drawn(token);
         SampledTokens++;
-        var stopped = model.Config.EosTokenIds.Contains(token);
-        if (!stopped && row.Ids.Count < row.MaxNewTokens)
+        FinishReason? finish = model.Config.EosTokenIds.Contains(token) ? FinishReason.Stop
+            : row.Ids.Count < row.MaxNewTokens ? null : FinishReason.Length;
+        if (row.Job.Request.Watcher is { } watcher && watcher.Drawn(row.Sample,
+            watcher.Alternatives > 0 ? _sampler.Score(logits, token, watcher.Alternatives) : new ScoredToken(token, logProb, []), finish))
+            finish = FinishReason.Stop;
+        if (finish is not { } reason)
             return;
         row.IsDone = true;
-        row.Job.Finish(row.Sample, new SampledSequence([.. row.Ids], [.. row.LogProbs], stopped ? FinishReason.Stop : FinishReason.Length,
-            row.Seed, row.PolicyVersion));
+        row.Job.Finish(row.Sample, new SampledSequence([.. row.Ids], [.. row.LogProbs], reason, row.Seed, row.PolicyVersion));
     }
 
     private void RemoveAbandoned()

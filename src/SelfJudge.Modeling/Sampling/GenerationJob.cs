@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using SelfJudge.Preferences.Sampling;
 
 namespace SelfJudge.Modeling.Sampling;
@@ -13,13 +14,13 @@ public sealed record SamplePrompt(int[] Prompt, IReadOnlyList<ulong> Seeds, Samp
 {
     /// <summary>Who asks. A host shares its time between callers, so that a small question does not wait behind a large batch.</summary>
     public string Caller { get; init; } = "";
+
+    /// <summary>Who follows the samples as they are drawn, and may stop them; null if nobody does.</summary>
+    public SampleWatcher? Watcher { get; init; }
 }
 
 /// <summary>The sampling of one prompt: what is asked, and what has come of it.</summary>
-/// <param name="request">What is asked.</param>
-/// <param name="onToken">Is told each token as it is drawn, on the thread that draws it: for a single sample that somebody reads
-/// meanwhile.</param>
-public sealed class GenerationJob(SamplePrompt request, CancellationToken cancellation, Action<int>? onToken = null)
+public sealed class GenerationJob(SamplePrompt request, CancellationToken cancellation)
 {
     private readonly SampledSequence?[] _results = new SampledSequence?[request.Seeds.Count];
     private readonly TaskCompletionSource<SampledSequence[]> _completion = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -33,7 +34,7 @@ public sealed class GenerationJob(SamplePrompt request, CancellationToken cancel
     /// <summary>The samples in the order of their seeds.</summary>
     public Task<SampledSequence[]> Result => _completion.Task;
 
-    public void Drawn(int token) => onToken?.Invoke(token);
+    internal ActivityContext Trace { get; } = Activity.Current?.Context ?? default;
 
     public void Finish(int sample, SampledSequence sequence)
     {

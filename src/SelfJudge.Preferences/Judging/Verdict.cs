@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 
 namespace SelfJudge.Preferences.Judging;
 
@@ -45,6 +46,10 @@ public sealed record Verdict(int Winner, int VotesFirst, int VotesSecond, double
 
     /// <summary>The judge's own term: the log-odds of the mean scores, log(score1 / score2), in nats.</summary>
     public double LogOdds => Math.Log(ScoreFirst / ScoreSecond);
+
+    /// <summary>How probable the judge alone finds it that response 1 is better; one half if it gave neither a score.</summary>
+    [JsonIgnore]
+    public double WinProbability => ScoreFirst + ScoreSecond > 0 ? ScoreFirst / (ScoreFirst + ScoreSecond) : 0.5;
 
     /// <summary>Whether the prior turned what the judge alone would have said.</summary>
     public bool IsOverruled => Prior != 0 && WinnerOf(Scores(Judgments), 0) != Winner;

@@ -20,9 +20,7 @@ public sealed class TokenSampler
     /// <exception cref="ArithmeticException">The logits hold no finite maximum.</exception>
     public (int Token, float LogProb) Draw(ReadOnlySpan<float> logits, SamplingOptions options, double uniform)
     {
-        var max = TensorPrimitives.Max(logits);
-        if (!float.IsFinite(max))
-            throw new ArithmeticException("the logits hold no finite maximum: the model's weights are damaged or have diverged");
+        var max = Max(logits);
         var sum = _ranked.Weigh(logits, max, 1f);
         var logSumExp = max + Math.Log(sum);
         if (options.Temperature is not (0 or 1))
@@ -30,6 +28,30 @@ public sealed class TokenSampler
         var token = options.Temperature == 0 ? logits.IndexOf(max) : Inverse(logits.Length, sum, options, uniform);
         return (token, (float)(logits[token] - logSumExp));
     }
+
+    /// <summary>A token's log-probability as <see cref="Draw"/> gives it, and the most likely tokens, by id where equal.</summary>
+    public ScoredToken Score(ReadOnlySpan<float> logits, int token, int alternatives)
+    {
+        var max = Max(logits);
+        var logSumExp = max + Math.Log(_ranked.Weigh(logits, max, 1f));
+        var best = new List<(int Id, float Logit)>();
+        for (var id = 0; alternatives > 0 && id < logits.Length; id++)
+        {
+            var place = best.Count;
+            while (place > 0 && logits[id] > best[place - 1].Logit)
+                place--;
+            if (place == alternatives)
+                continue;
+            if (best.Count == alternatives)
+                best.RemoveAt(alternatives - 1);
+            best.Insert(place, (id, logits[id]));
+        }
+        return new ScoredToken(token, (float)(logits[token] - logSumExp),
+            [.. best.Select(other => new ScoredToken(other.Id, (float)(other.Logit - logSumExp), []))]);
+    }
+
+    private static float Max(ReadOnlySpan<float> logits) => TensorPrimitives.Max(logits) is var max && float.IsFinite(max) ? max
+        : throw new ArithmeticException("the logits hold no finite maximum: the model's weights are damaged or have diverged");
 
     // Inverse transform sampling over the kept tokens, most likely first. Those of no weight are never drawn.
     private int Inverse(int vocab, double sum, SamplingOptions options, double uniform)

@@ -47,7 +47,8 @@ public sealed class ChatEndpoint : DelegatingChatClient
     public static ChatJudge Judge(JudgeEndpoint endpoint) =>
         new(Open(endpoint), [.. endpoint.Templates.Select(JudgeTemplate.ByName)], endpoint.Requests);
 
-    private static ChatEndpoint Open(JudgeEndpoint endpoint)
+    /// <exception cref="ChatEndpointException">The environment variable of its key is not set.</exception>
+    public static ChatEndpoint Open(JudgeEndpoint endpoint)
     {
         var key = endpoint.KeyEnv is null ? null : Environment.GetEnvironmentVariable(endpoint.KeyEnv);
         if (endpoint.KeyEnv is not null && string.IsNullOrWhiteSpace(key))

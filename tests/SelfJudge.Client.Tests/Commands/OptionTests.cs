@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Net;
 using SelfJudge.Answering;
+using SelfJudge.Answering.Models;
 using SelfJudge.Client.Commands;
 using SelfJudge.CommandLine;
 using SelfJudge.Modeling.Hosting;
@@ -75,14 +76,14 @@ public sealed class OptionTests
     public void Templates_are_known_names_or_files_by_their_whole_paths()
     {
         using var folder = new TemporaryFolder();
-        Assert.Null(CommonOptions.ParseTemplate(null));
-        Assert.Equal("paper", CommonOptions.ParseTemplate("paper"));
-        Assert.StartsWith("--template none: ", Assert.Throws<UserError>(() => CommonOptions.ParseTemplate("none")).Message);
-        Assert.Equal("hh-helpful", CommonOptions.ParseJudgeTemplate("hh-helpful", "--judge-template"));
+        Assert.Null(NamedTemplates.ParseTemplate(null));
+        Assert.Equal("paper", NamedTemplates.ParseTemplate("paper"));
+        Assert.StartsWith("--template none: ", Assert.Throws<UserError>(() => NamedTemplates.ParseTemplate("none")).Message);
+        Assert.Equal("hh-helpful", NamedTemplates.ParseJudgeTemplate("hh-helpful", "--judge-template"));
         Assert.StartsWith("--judge-template: ",
-            Assert.Throws<UserError>(() => CommonOptions.ParseJudgeTemplate("none", "--judge-template")).Message);
+            Assert.Throws<UserError>(() => NamedTemplates.ParseJudgeTemplate("none", "--judge-template")).Message);
         Assert.DoesNotContain("--judge-template",
-            Assert.Throws<UserError>(() => CommonOptions.ParseJudgeTemplate(folder.In("none.yaml"), null)).Message);
+            Assert.Throws<UserError>(() => NamedTemplates.ParseJudgeTemplate(folder.In("none.yaml"), null)).Message);
     }
 
     [Fact]

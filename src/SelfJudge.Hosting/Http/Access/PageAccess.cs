@@ -36,6 +36,9 @@ internal static class PageAccess
     /// <summary>Whether other machines reach them: where the silo listens, if it asks for tokens there, and else on loopback.</summary>
     public static bool IsPublic(ServerOptions options) => options.Tokens is not null && !IPAddress.IsLoopback(options.Listen);
 
+    /// <summary>The names by which a server at an address may be asked for.</summary>
+    public static string[] NamesOf(IPAddress address) => [.. Loopback, HostOf(address)];
+
     public static void Configure(WebApplicationBuilder builder, ServerOptions options)
     {
         var certificate = (options.Credentials as ClusterCertificates)?.Own;
@@ -50,7 +53,7 @@ internal static class PageAccess
         });
         // Else a stranger's site could have a browser on this machine read the pages for it, by a name of its own that leads here.
         builder.Services.AddHostFiltering(filter => filter.AllowedHosts =
-            [.. Loopback, HostOf(options.Advertise!), .. certificate is null ? [] : NamesOf(certificate)]);
+            [.. NamesOf(options.Advertise!), .. certificate is null ? [] : NamesOf(certificate)]);
         if (options.Tokens is not { } tokens)
             return;
         builder.Services.AddSingleton(tokens);

@@ -64,6 +64,9 @@ public sealed partial class SamplesPage;
 /// <summary>A person's blind choices, compared with the judge's.</summary>
 public sealed partial class JudgePage;
 
+/// <summary>A person asks a served model, and watches its tournament.</summary>
+public sealed partial class PlayPage;
+
 /// <summary>Silos and model hosts.</summary>
 public sealed partial class ClusterPage;
 

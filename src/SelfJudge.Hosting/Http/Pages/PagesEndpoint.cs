@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Routing;
 using SelfJudge.Hosting.Access;
 using SelfJudge.Runs.Reporting;
 
@@ -19,6 +20,12 @@ internal static class PagesEndpoint
         pages.MapGet("/runs/{run}/bracket", renderer.Answer<BracketPage>);
         pages.MapGet("/runs/{run}/samples", renderer.Answer<SamplesPage>);
         pages.MapGet("/runs/{run}/judge", renderer.Answer<JudgePage>);
+        pages.MapAssets();
+    }
+
+    public static void MapAssets(this IEndpointRouteBuilder pages)
+    {
+        pages.MapGet("/play.js", () => Results.Text(Resource("play.js"), "text/javascript"));
         pages.MapGet("/pages.css", () => Results.Text(ReportStyle.Css + Resource("pages.css"), "text/css"));
         pages.MapGet("/pages.js", () => Results.Text(Resource("pages.js"), "text/javascript"));
     }

@@ -1,0 +1,77 @@
+using SelfJudge.Preferences.Sampling;
+using SelfJudge.Preferences.Templates;
+
+namespace SelfJudge.Abstractions;
+
+/// <summary>Asks a policy replica for texts that a person or a program reads, one for each seed.</summary>
+/// <param name="Model">The id of the model on the host.</param>
+[GenerateSerializer, Immutable, Alias("sj.ReplyRequest")]
+public sealed record ReplyRequest(
+    [property: Id(0)] string Model,
+    [property: Id(1)] ReplyPrompt Prompt,
+    [property: Id(2)] IReadOnlyList<ulong> Seeds,
+    [property: Id(3)] SamplingOptions Sampling)
+{
+    /// <summary>A reply ends before the first of these texts.</summary>
+    [Id(4)]
+    public IReadOnlyList<string> Stop { get; init; } = [];
+
+    /// <summary>How many of the most likely tokens to name at each position; null if no log-probabilities are wanted.</summary>
+    [Id(5)]
+    public int? Alternatives { get; init; }
+
+    /// <summary>Whether each reply begins with a piece that repeats the prompt.</summary>
+    [Id(6)]
+    public bool Echoes { get; init; }
+
+    /// <summary>Whether a prompt that is too long loses its beginning. Otherwise it is refused.</summary>
+    [Id(7)]
+    public bool CutsPrompt { get; init; }
+}
+
+/// <summary>A dialogue, a text or token ids.</summary>
+/// <param name="Turns">Put into the model's dialogue template; null for a prompt without one.</param>
+/// <param name="Text">The text to continue: the whole prompt, or after a dialogue the beginning of the answer.</param>
+/// <param name="Ids">If given, the whole prompt.</param>
+[GenerateSerializer, Immutable, Alias("sj.ReplyPrompt")]
+public sealed record ReplyPrompt([property: Id(0)] IReadOnlyList<Turn>? Turns, [property: Id(1)] string Text = "",
+    [property: Id(2)] int[]? Ids = null);
+
+/// <summary>A part of a reply, or a whole one.</summary>
+/// <param name="Sample">The place of its seed in the request.</param>
+/// <param name="Text">It never ends within a character, or with what may become a stop text.</param>
+/// <param name="Tokens">Empty unless log-probabilities are wanted.</param>
+/// <param name="End">Null while the reply goes on.</param>
+[GenerateSerializer, Immutable, Alias("sj.ReplyPiece")]
+public sealed record ReplyPiece([property: Id(0)] int Sample, [property: Id(1)] string Text,
+    [property: Id(2)] IReadOnlyList<ReplyToken> Tokens, [property: Id(3)] ReplyEnd? End)
+{
+    /// <summary>Whether it repeats the prompt.</summary>
+    [Id(4)]
+    public bool IsEcho { get; init; }
+
+    /// <summary>One piece for each sample among some pieces, in the order of the samples.</summary>
+    public static IReadOnlyList<ReplyPiece> Join(IEnumerable<ReplyPiece> pieces) =>
+    [
+        .. pieces.GroupBy(p => p.Sample).OrderBy(own => own.Key).Select(own =>
+            new ReplyPiece(own.Key, string.Concat(own.Select(p => p.Text)), [.. own.SelectMany(p => p.Tokens)], own.Last().End)),
+    ];
+}
+
+/// <summary>What is known of a reply once it is whole.</summary>
+/// <param name="Ids">The prompt, and all that was sampled, with any end token or stop text.</param>
+/// <param name="LogProb">Of all that was sampled, in nats.</param>
+[GenerateSerializer, Immutable, Alias("sj.ReplyEnd")]
+public sealed record ReplyEnd([property: Id(0)] FinishReason Finish, [property: Id(1)] ResponseIds Ids, [property: Id(2)] double LogProb);
+
+/// <summary>A token of a reply.</summary>
+/// <param name="Bytes">Its UTF-8 bytes, which may be part of a character. A special token has those of its name.</param>
+/// <param name="LogProb">At temperature 1 and with nothing truncated, in nats; null for the first token of a prompt.</param>
+/// <param name="Alternatives">The most likely tokens at its position, best first.</param>
+/// <param name="Offset">The number of characters of the reply before it.</param>
+[GenerateSerializer, Immutable, Alias("sj.ReplyToken")]
+public sealed record ReplyToken([property: Id(0)] byte[] Bytes, [property: Id(1)] float? LogProb,
+    [property: Id(2)] IReadOnlyList<ReplyToken> Alternatives, [property: Id(3)] int Offset = 0);
+
+/// <summary>A prompt leaves the model no room for an answer.</summary>
+public sealed class PromptTooLongException(string message) : ArgumentException(message);

@@ -1,0 +1,85 @@
+using System.Text.Json;
+
+namespace SelfJudge.Answering.Answers;
+
+/// <summary>A line of a sheet's file.</summary>
+internal interface ISheetRow
+{
+    int Key { get; }
+
+    /// <summary>Everything that decides the row, by its hash.</summary>
+    string Job { get; }
+}
+
+/// <summary>
+/// Rows that have keys, in a file. Each is written when it is finished, so a slow one holds back no other, and a file that has some
+/// already is completed.
+/// </summary>
+/// <param name="jobs">The key and the job of each row, in order.</param>
+/// <param name="noun">What a row is called in messages.</param>
+internal sealed class Sheet<TRow>(IReadOnlyList<(int Key, string Job)> jobs, string file, string noun)
+    where TRow : class, ISheetRow
+{
+    private readonly Dictionary<int, TRow> _rows = [];
+
+    /// <summary>In the order of the jobs, once all are done.</summary>
+    public IReadOnlyList<TRow> Rows => [.. jobs.Select(job => _rows[job.Key])];
+
+    /// <summary>Reads the rows that the file holds, and returns their number.</summary>
+    /// <param name="isWhole">Whether a row that was read can be used.</param>
+    /// <exception cref="UserError">The file is damaged, or was made in another way.</exception>
+    public int ReadDone(Func<TRow, bool> isWhole)
+    {
+        var wanted = jobs.ToDictionary();
+        foreach (var row in ResultLines.Read(file, "{\"key\":", Parse))
+            _rows[row.Key] = row;
+        return _rows.Count;
+
+        TRow Parse(int index, string line)
+        {
+            try
+            {
+                if (JsonSerializer.Deserialize<TRow>(line, PromptResult.Json) is not { } row || !isWhole(row))
+                    throw new JsonException("a part of it is missing.");
+                return wanted.GetValueOrDefault(row.Key) == row.Job ? row
+                    : throw new UserError($"{file}:{index + 1}: made with other questions, or another model, template, sampling, number "
+                        + "of samples or seed; name another folder with --out");
+            }
+            catch (JsonException e)
+            {
+                throw new UserError($"{file}:{index + 1}: the {noun} cannot be read: {e.Message} Delete that line, or name another folder "
+                    + "with --out");
+            }
+        }
+    }
+
+    /// <summary>Makes the rows that are left.</summary>
+    /// <param name="make">Is given the place of a row's job.</param>
+    /// <param name="progress">Is told how many rows the file holds, after each.</param>
+    /// <exception cref="UserError">A row failed.</exception>
+    public async Task Complete(Func<int, CancellationToken, Task<TRow>> make, int atOnce, Action<int> progress,
+        CancellationToken cancellation)
+    {
+        await using var lines = ResultLines.Append(file);
+        var options = new ParallelOptions { MaxDegreeOfParallelism = atOnce, CancellationToken = cancellation };
+        await Parallel.ForEachAsync(jobs.Index().Where(job => !_rows.ContainsKey(job.Item.Key)).ToList(), options, async (job, stop) =>
+        {
+            TRow row;
+            try
+            {
+                row = await make(job.Index, stop).WaitAsync(stop);
+            }
+            catch (Exception e) when (e is not OperationCanceledException)
+            {
+                throw new UserError($"{noun} {job.Item.Key} failed: {e.Message}\nthe {noun}s so far are in {file}; the same command goes "
+                    + $"on");
+            }
+            lock (_rows)
+            {
+                lines.WriteLine(JsonSerializer.Serialize(row, PromptResult.Json));
+                _rows[row.Key] = row;
+                progress(_rows.Count);
+            }
+        });
+    }
+}

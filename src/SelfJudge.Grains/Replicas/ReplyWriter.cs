@@ -1,0 +1,106 @@
+using System.Text;
+using SelfJudge.Abstractions;
+using SelfJudge.Modeling.Sampling;
+using SelfJudge.Modeling.Tokenizers;
+using SelfJudge.Preferences.Sampling;
+
+namespace SelfJudge.Grains.Replicas;
+
+/// <summary>Turns the tokens of a request's samples into pieces of text as they are drawn, and ends a sample at a stop text.</summary>
+internal sealed class ReplyWriter : SampleWatcher
+{
+    private readonly ReplyRequest _request;
+    private readonly TextTokenizer _tokenizer;
+    private readonly Action<ReplyPiece> _write;
+    private readonly Draft?[] _drafts;
+    private IReadOnlyList<ScoredToken> _scoredPrompt = [];
+
+    /// <exception cref="ArgumentException">The prompt is empty or too long.</exception>
+    /// <exception cref="InvalidDataException">The model's template refuses the dialogue.</exception>
+    public ReplyWriter(ReplyRequest request, PromptEncoder encoder, Action<ReplyPiece> write)
+    {
+        (_request, _tokenizer, _write, _drafts) = (request, encoder.Tokenizer, write, new Draft?[request.Seeds.Count]);
+        (Alternatives, ScoresPrompt) = (request.Alternatives ?? 0, request is { Echoes: true, Alternatives: not null });
+        var (turns, text, ids) = request.Prompt;
+        Prompt = ids ?? (turns is null ? encoder.Encode([new(text, IsControl: true)], begin: true)
+            : [.. encoder.EncodePrompt(request.CutsPrompt ? encoder.Ending(turns) : turns), .. _tokenizer.Encode(text, begins: false)]);
+        if (request.CutsPrompt)
+            Prompt = encoder.Fit(Prompt, request.Sampling.MaxNewTokens);
+        if (Prompt.Length >= encoder.MaxLength)
+            throw new PromptTooLongException($"the prompt has {Prompt.Length} tokens, and the model's context length is "
+                + $"{encoder.MaxLength} with the answer: shorten the prompt");
+        if (Prompt.Length == 0)
+            throw new ArgumentException("the prompt is empty, and the model has no begin token to start from");
+    }
+
+    public int[] Prompt { get; }
+
+    public override void Read(IReadOnlyList<ScoredToken> prompt) => _scoredPrompt = prompt;
+
+    public override bool Drawn(int sample, ScoredToken token, FinishReason? finish)
+    {
+        var draft = _drafts[sample] ??= Begin(sample);
+        draft.Ids.Add(token.Id);
+        draft.LogProb += token.LogProb;
+        IReadOnlyList<ReplyToken> tokens = _request.Alternatives is null ? [] : [Described(token, draft.Characters)];
+        var text = draft.Held + draft.Feed(token.Id) + (finish is null ? "" : draft.Decoder.Finish());
+        var stop = _request.Stop.Select(s => text.IndexOf(s, StringComparison.Ordinal)).Where(at => at >= 0).Min(at => (int?)at);
+        finish = stop is null ? finish : FinishReason.Stop;
+        var shown = stop ?? (finish is null ? text.Length - Undecided(text) : text.Length);
+        draft.Held = text[shown..];
+        if (shown > 0 || tokens.Count > 0 || finish is not null)
+            _write(new ReplyPiece(sample, text[..shown], tokens,
+                finish is { } reason ? new ReplyEnd(reason, new ResponseIds(Prompt, [.. draft.Ids]), draft.LogProb) : null));
+        return stop is not null;
+    }
+
+    private Draft Begin(int sample)
+    {
+        var draft = new Draft(new StreamingDecoder(_tokenizer));
+        // The answer to a dialogue is a text of its own. Anything else goes on from the prompt, with the space before its first word.
+        if (_request.Prompt is { Turns: not null, Text.Length: 0 })
+            return draft;
+        var (text, tokens) = (new StringBuilder(), new List<ReplyToken>());
+        foreach (var (i, id) in Prompt.Index())
+        {
+            if (ScoresPrompt)
+                tokens.Add(i == 0 ? new ReplyToken(BytesOf(id), null, []) : Described(_scoredPrompt[i - 1], draft.Characters));
+            text.Append(draft.Feed(id));
+        }
+        if (_request.Echoes)
+            _write(new ReplyPiece(sample, $"{text}", tokens, null) { IsEcho = true });
+        return draft;
+    }
+
+    // The length of the longest end of the text that the next tokens may turn into a stop text.
+    private int Undecided(string text)
+    {
+        for (var length = text.Length; length > 0; length--)
+            foreach (var stop in _request.Stop)
+                if (stop.AsSpan().StartsWith(text.AsSpan()[^length..]))
+                    return length;
+        return 0;
+    }
+
+    private ReplyToken Described(ScoredToken token, int offset) =>
+        new(BytesOf(token.Id), token.LogProb, [.. token.Alternatives.Select(other => Described(other, offset))], offset);
+
+    private byte[] BytesOf(int id) => _tokenizer.BytesOf(id) is { Length: > 0 } bytes ? bytes.ToArray()
+        : Encoding.UTF8.GetBytes(_tokenizer.SpecialTokens.FirstOrDefault(special => special.Value == id).Key ?? $"<{id}>");
+
+    private sealed class Draft(StreamingDecoder decoder)
+    {
+        public StreamingDecoder Decoder => decoder;
+        public List<int> Ids { get; } = [];
+        public double LogProb { get; set; }
+        public string Held { get; set; } = "";
+        public int Characters { get; private set; }
+
+        public string Feed(int id)
+        {
+            var text = decoder.Feed(id);
+            Characters += text.Count(c => !char.IsLowSurrogate(c));
+            return text;
+        }
+    }
+}

@@ -1,0 +1,163 @@
+using System.Net;
+using System.Net.Sockets;
+using System.Security.Authentication;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+using Orleans.Configuration;
+using Orleans.Messaging;
+using SelfJudge.Abstractions;
+using SelfJudge.Answering;
+
+namespace SelfJudge.Hosting.Clustering;
+
+/// <summary>How a client reaches a cluster: by one silo's gateway, or by the store that knows all silos.</summary>
+/// <param name="ClusterId">Needed with a store. A gateway tells its own.</param>
+internal sealed record ClusterConnection(IPEndPoint? Gateway, ClusterStore? Store, string ClusterId, Credentials Credentials,
+    TimeProvider Time)
+{
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(15);
+
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
+
+    // How soon a client knows of a silo that has joined or died.
+    private static readonly TimeSpan GatewayPeriod = TimeSpan.FromSeconds(3);
+
+    /// <summary>Starts a client, whose services have the <see cref="IGrainFactory"/>.</summary>
+    /// <exception cref="UserError">Nobody answers there.</exception>
+    public async Task<IHost> Open()
+    {
+        using var patience = new CancellationTokenSource(Patience, Time);
+        var (cluster, credentials) = (this, Credentials);
+        if (cluster.Store is { } server)
+            cluster = cluster with { Store = server with { Certificates = credentials as ClusterCertificates } };
+        try
+        {
+            cluster = cluster with { ClusterId = await Probe(cluster, credentials, patience.Token) };
+        }
+        catch (Exception e) when (e is SocketException or OperationCanceledException)
+        {
+            throw NoAnswer(cluster, e);
+        }
+        catch (Exception e) when (e is IOException or AuthenticationException)
+        {
+            throw new UserError(e.Message);
+        }
+        var builder = Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings());
+        builder.Logging.ClearProviders();
+        builder.Services.AddSelfJudgeExceptions();
+        builder.Services.AddSingleton(credentials).AddSingleton(Time);
+        builder.UseOrleansClient(client =>
+        {
+            credentials.Configure(client);
+            if (Collector.IsNamed)
+                client.AddActivityPropagation();
+            client.Configure<ClusterOptions>(o => (o.ClusterId, o.ServiceId) = (cluster.ClusterId, cluster.ClusterId));
+            if (cluster.Store is { } store)
+            {
+                store.Configure(client);
+                client.UseConnectionRetryFilter<OtherGateways>();
+                client.AddOutgoingGrainCallFilter<OtherSilos>();
+                client.Configure<GatewayOptions>(o => o.GatewayListRefreshPeriod = GatewayPeriod);
+            }
+            else
+                client.UseStaticClustering(cluster.Gateway!);
+        });
+        var host = builder.Build();
+        // The client's own start is slow on a busy machine, and is not the silo's silence.
+        _ = host.Services.GetRequiredService<IGrainFactory>();
+        using var answering = new CancellationTokenSource(Patience, Time);
+        try
+        {
+            await host.StartAsync(answering.Token);
+        }
+        catch (Exception e) when (e is OrleansException or OperationCanceledException or SocketException or AuthenticationException)
+        {
+            host.Dispose();
+            throw e is AuthenticationException ? new UserError(e.Message) : NoAnswer(cluster, e);
+        }
+        // The silo that is asked may just have died.
+        if (cluster.Store is not null)
+            await WarnOfVersion(host.Services.GetRequiredService<IGatewayListProvider>(), credentials)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return host;
+    }
+
+    // The Orleans client takes its time over a port where nobody listens; a plain connection tells at once. Returns the cluster's id.
+    private static async Task<string> Probe(ClusterConnection cluster, Credentials credentials, CancellationToken cancellation)
+    {
+        if (cluster.Store is { } store)
+        {
+            await store.Try(cancellation);
+            return cluster.ClusterId;
+        }
+        var silo = await ClusterIdQuery.Ask(cluster.Gateway!, credentials, cancellation);
+        return OtherVersion(cluster.Gateway!, silo?.Version) is { } problem ? throw new UserError(problem) : silo!.Value.Id;
+    }
+
+    // Only a warning: while silos are replaced one after another, the others may have this console's version.
+    private async Task WarnOfVersion(IGatewayListProvider gateways, Credentials credentials)
+    {
+        using var patience = new CancellationTokenSource(GatewayPeriod, Time);
+        if (await gateways.GetGateways().WaitAsync(patience.Token) is not [var first, ..])
+            return;
+        var gateway = IPEndPoint.Parse($"{first.Host}:{first.Port}");
+        if (OtherVersion(gateway, (await ClusterIdQuery.Ask(gateway, credentials, patience.Token))?.Version) is { } problem)
+            Notes.Say($"warning: {problem}");
+    }
+
+    private static string? OtherVersion(IPEndPoint gateway, string? version) => version == SelfJudgeCluster.Version ? null
+        : $"the silo at {gateway} has version {version ?? "0.1.0 (it does not tell one)"}, and this console has "
+            + $"{SelfJudgeCluster.Version}: use the same version for all silos and consoles";
+
+    private static UserError NoAnswer(ClusterConnection cluster, Exception e) =>
+        new($"no silo answers at {cluster.Store?.AddressOf(cluster.ClusterId) ?? $"{cluster.Gateway}"}: "
+            + (e is OperationCanceledException ? $"nothing within {Patience.TotalSeconds:0} s"
+                : cluster.Store is not null ? "none of this cluster is running" : e.Message));
+
+    // A silo that has just died is among those that the store names, until the others have missed it. One that lives and lets us not in
+    // is not asked again: that is said.
+    private sealed class OtherGateways(IGatewayListProvider gateways, Credentials credentials, TimeProvider time)
+        : IClientConnectionRetryFilter
+    {
+        public async Task<bool> ShouldRetryConnectionAttempt(Exception exception, CancellationToken cancellationToken)
+        {
+            var known = await gateways.GetGateways();
+            foreach (var gateway in known)
+                try
+                {
+                    await credentials.Try(IPEndPoint.Parse($"{gateway.Host}:{gateway.Port}"), cancellationToken);
+                }
+                catch (SocketException)
+                {
+                    // dead
+                }
+            if (known.Count == 0)
+                return false;
+            await Task.Delay(Pause, time, cancellationToken);
+            return true;
+        }
+    }
+
+    // What needed a silo that has just died is asked again of the others; whatever a console asks may be asked twice.
+    private sealed class OtherSilos(TimeProvider time) : IOutgoingGrainCallFilter
+    {
+        public async Task Invoke(IOutgoingGrainCallContext context)
+        {
+            for (var since = time.GetTimestamp(); ;)
+                try
+                {
+                    await context.Invoke();
+                    return;
+                }
+                // The client's own questions to a silo as such are for that one; a text that comes in pieces would lack some.
+                catch (Exception e) when (e is SiloUnavailableException or OrleansMessageRejectionException
+                    && !context.TargetId.IsSystemTarget()
+                    && context.InterfaceMethod?.DeclaringType != typeof(IAsyncEnumerableGrainExtension)
+                    && time.GetElapsedTime(since) < Patience)
+                {
+                    await Task.Delay(Pause, time);
+                }
+        }
+    }
+}

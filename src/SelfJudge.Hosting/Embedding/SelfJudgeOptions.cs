@@ -1,0 +1,38 @@
+using System.Net;
+using SelfJudge.Abstractions;
+using SelfJudge.Hosting.Clustering;
+using SelfJudge.Modeling.Hosting;
+
+namespace SelfJudge.Hosting;
+
+/// <summary>How and where a program's model answers. Without <see cref="Gateway"/> or <see cref="Store"/>, it runs in the
+/// program.</summary>
+public sealed class SelfJudgeOptions
+{
+    /// <summary>The size of the tournament behind each answer. With 1 there is none, and answers stream token by token.</summary>
+    public int Samples { get; set; } = 1;
+
+    /// <summary>A PEFT adapter folder to load on top of the model.</summary>
+    public string? Adapter { get; set; }
+
+    /// <summary>The name or file of a dialogue template; null is the model's own.</summary>
+    public string? Template { get; set; }
+
+    /// <summary>The name or file of a judge template; null is the run's own, or hh-helpful for a model folder.</summary>
+    public string? JudgeTemplate { get; set; }
+
+    /// <summary>The device and the type of weights, where the model runs in the program.</summary>
+    public ModelHostOptions ModelHost { get; set; } = new();
+
+    /// <summary>The gateway of a silo whose cluster is to run the model.</summary>
+    public IPEndPoint? Gateway { get; set; }
+
+    /// <summary>The Redis or PostgreSQL of a cluster that is to run the model.</summary>
+    public ClusterStore? Store { get; set; }
+
+    /// <summary>The id of the cluster in <see cref="Store"/>.</summary>
+    public string ClusterId { get; set; } = SelfJudgeCluster.DefaultId;
+
+    /// <summary>What lets the program into the cluster; null is the secret that this user has on this machine.</summary>
+    public Credentials? Credentials { get; set; }
+}

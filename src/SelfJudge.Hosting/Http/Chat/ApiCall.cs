@@ -1,0 +1,60 @@
+using System.Buffers;
+using System.Text.Json;
+using Microsoft.AspNetCore.Http;
+using SelfJudge.Abstractions;
+using SelfJudge.Answering.Answers;
+using SelfJudge.Answering.Replies;
+
+namespace SelfJudge.Hosting;
+
+/// <summary>One request to a served model, and the way back to its client.</summary>
+/// <param name="cancellation">Set when the client leaves or the time is up.</param>
+internal sealed class ApiCall(HttpContext http, ServedModels models, RequestTelemetry telemetry, CancellationToken cancellation)
+{
+    public CancellationToken Cancellation => cancellation;
+
+    public string Id { get; } = $"{Guid.NewGuid():N}";
+
+    public required long Created { get; init; }
+
+    public (ModelClient Client, int? Samples, int Usual) Find(string named)
+    {
+        var (name, client, samples, usual) = models.Find(named);
+        telemetry.Model = name;
+        return (client, samples, usual);
+    }
+
+    /// <summary>Counts the tokens of a request, for its client and for the metrics.</summary>
+    /// <param name="prompts">The whole samples of each prompt, the losers of tournaments included.</param>
+    public Usage Count(IEnumerable<IEnumerable<ReplyPiece>> prompts)
+    {
+        var ids = prompts.Select(samples => samples.Select(s => s.End?.Ids).OfType<ResponseIds>().ToList()).ToList();
+        var (input, output) = (ids.Sum(own => own[0].Prompt.Length), ids.Sum(own => own.Sum(s => s.Response.Length)));
+        telemetry.Tokens = (input, output);
+        return new Usage(input, output, input + output);
+    }
+
+    public Task Answer<T>(T response) => http.Response.WriteAsJsonAsync(response, PromptResult.Json, cancellation);
+
+    /// <summary>Sends a server-sent event. Until the first one, a failure can still change the status.</summary>
+    public async Task Send<T>(T data)
+    {
+        if (!http.Response.HasStarted)
+        {
+            telemetry.FirstToken();
+            http.Response.ContentType = "text/event-stream";
+            await http.Response.StartAsync(cancellation);
+        }
+        WriteEvent(http.Response, data);
+        await http.Response.BodyWriter.FlushAsync(cancellation);
+    }
+
+    public Task Done() => http.Response.WriteAsync("data: [DONE]\n\n", cancellation);
+
+    public static void WriteEvent<T>(HttpResponse response, T data)
+    {
+        response.BodyWriter.Write("data: "u8);
+        response.BodyWriter.Write(JsonSerializer.SerializeToUtf8Bytes(data, PromptResult.Json));
+        response.BodyWriter.Write("\n\n"u8);
+    }
+}

@@ -1,0 +1,42 @@
+using Microsoft.AspNetCore.Http;
+using SelfJudge.Abstractions;
+using SelfJudge.Answering;
+using SelfJudge.Answering.Replies;
+using SelfJudge.Modeling.Hosting;
+
+namespace SelfJudge.Hosting;
+
+/// <summary>A failed request.</summary>
+internal sealed record ErrorResponse(ErrorDetail Error);
+
+/// <summary>What went wrong, and what to do.</summary>
+/// <param name="Param">The key of the request that is to blame.</param>
+internal sealed record ErrorDetail(string Message, string Type, string? Param, string? Code);
+
+/// <summary>Ends a request with an error in OpenAI's shape.</summary>
+internal sealed class ApiException(int status, string message, string? param = null, string? code = null) : Exception(message)
+{
+    public int Status => status;
+
+    public ErrorResponse Response => new(new ErrorDetail(Message, status switch
+    {
+        StatusCodes.Status429TooManyRequests => "rate_limit_error",
+        < StatusCodes.Status500InternalServerError => "invalid_request_error",
+        _ => "server_error",
+    }, param, code));
+
+    public static ApiException Invalid(string param, string problem) => new(StatusCodes.Status400BadRequest, $"{param}: {problem}", param);
+
+    /// <summary>What a client is told of a failure; null for one that is a fault of this program.</summary>
+    public static ApiException? Of(Exception failure) => failure switch
+    {
+        ApiException known => known,
+        BadHttpRequestException bad => new(bad.StatusCode, bad.Message),
+        PromptTooLongException => new(StatusCodes.Status400BadRequest, failure.Message, null, "context_length_exceeded"),
+        ArgumentException or InvalidDataException => new(StatusCodes.Status400BadRequest, failure.Message),
+        HostBusyException => new(StatusCodes.Status429TooManyRequests, failure.Message, null, "rate_limit_exceeded"),
+        UserError or OrleansException or TimeoutException or ReplyChangedException or HostMemoryException =>
+            new(StatusCodes.Status503ServiceUnavailable, failure.Message),
+        _ => null,
+    };
+}

@@ -1,0 +1,67 @@
+using SelfJudge.Abstractions;
+using SelfJudge.Answering.Replies;
+
+namespace SelfJudge.Hosting;
+
+/// <summary><c>/v1/chat/completions</c>: single samples, or the champions of tournaments.</summary>
+internal static class ChatRoutes
+{
+    public static void Map(ApiRoutes routes) => routes.Post<ChatCompletionRequest, ChatCompletion>("/v1/chat/completions", "chat",
+        "Answer a chat, with one sample or with the champion of a tournament.", Answer);
+
+    private static async Task Answer(ApiCall call, ChatCompletionRequest request)
+    {
+        var (model, named, usual) = call.Find(request.Model);
+        if (named is not null && request.SelfJudge?.Samples is { } other && other != named)
+            throw ApiException.Invalid("self_judge.samples", $"contradicts the model {request.Model}: give only one of them");
+        var samples = SamplingRequest.Within("self_judge.samples", named ?? request.SelfJudge?.Samples ?? usual, 1,
+            ServeOptions.MostSamples);
+        var (choices, prompt) = (request.Choices(samples), ChatTurns.PromptOf(RequestMessage.TurnsOf(request.Messages)));
+        var maxTokens = SamplingRequest.Within(request.MaxCompletionTokens is null ? "max_tokens" : "max_completion_tokens",
+            request.MaxCompletionTokens ?? request.MaxTokens ?? model.Model.Sampling.MaxNewTokens, 1, 1 << 20);
+        ReplyRequest Asking(int count, int part) =>
+            request.Asking(model, prompt, count, maxTokens, part) with { Alternatives = request.Alternatives() };
+
+        Contest[] contests = samples == 1 && request.SelfJudge?.Bracket != true ? []
+            : await Task.WhenAll(Enumerable.Range(0, choices).Select(i => model.Best(Asking(samples, i), call.Cancellation)));
+        var pieces = contests.Length > 0 ? contests.Select((contest, i) => contest.Champion with { Sample = i }).ToAsyncEnumerable()
+            : request.Stream == true ? model.Stream(Asking(choices, 0), call.Cancellation)
+            : (await model.Reply(Asking(choices, 0), call.Cancellation)).ToAsyncEnumerable();
+        await Write(call, request, pieces, contests);
+    }
+
+    private static async Task Write(ApiCall call, ChatCompletionRequest request, IAsyncEnumerable<ReplyPiece> pieces, Contest[] contests)
+    {
+        var (isStream, begun, ended) = (request.Stream == true, new HashSet<int>(), new List<ReplyPiece>());
+        await foreach (var piece in pieces)
+        {
+            if (piece.End is not null)
+                ended.Add(piece);
+            if (isStream)
+                await call.Send(Response([Choice(piece) with { Delta = Said(piece) }], null));
+        }
+        var usage = call.Count([contests.Length > 0 ? contests.SelectMany(contest => contest.Samples) : ended]);
+        if (!isStream)
+        {
+            await call.Answer(Response([.. ended.Select(piece => Choice(piece) with { Message = Said(piece) })], usage));
+            return;
+        }
+        if (request.StreamOptions?.IncludeUsage == true)
+            await call.Send(Response([], usage));
+        await call.Done();
+
+        AnswerMessage Said(ReplyPiece piece) => new(begun.Add(piece.Sample) ? "assistant" : null, piece.Text);
+
+        ChatCompletion Response(IReadOnlyList<ChatChoice> choices, Usage? counted) =>
+            new($"chatcmpl-{call.Id}", isStream ? "chat.completion.chunk" : "chat.completion", call.Created, request.Model, choices,
+                counted);
+
+        ChatChoice Choice(ReplyPiece piece) => new(piece.Sample,
+            request.Logprobs == true ? new ChatLogprobs([.. piece.Tokens.Select(TokenLogprob.Of)]) : null,
+            piece.End is { } end ? SamplingRequest.NameOf(end.Finish) : null)
+        {
+            SelfJudge = request.SelfJudge?.Bracket == true && contests[piece.Sample] is var contest
+                ? TournamentResult.Of([.. contest.Samples.Select(sample => sample.Text)], contest.Bracket) : null,
+        };
+    }
+}

@@ -1,0 +1,31 @@
+namespace SelfJudge.Hosting;
+
+/// <summary>A model, and the name by which requests ask for it.</summary>
+/// <param name="Model">A run, a model folder, an adapter folder or a name on the Hugging Face hub.</param>
+public sealed record ServedModel(string Name, string Model)
+{
+    /// <summary>A PEFT adapter folder to load on top of the model.</summary>
+    public string? Adapter { get; init; }
+
+    /// <summary>The size of the tournament behind each chat answer, unless a request gives another.</summary>
+    public int Samples { get; init; } = 1;
+
+    /// <summary>The name or file of a dialogue template; null is the model's own.</summary>
+    public string? Template { get; init; }
+
+    /// <summary>The name or file of a judge template; null is the run's own, or hh-helpful for a model folder.</summary>
+    public string? JudgeTemplate { get; init; }
+}
+
+/// <summary>Which models answer over HTTP, and within what limits.</summary>
+public sealed record ServeOptions(IReadOnlyList<ServedModel> Models)
+{
+    /// <summary>The most samples that one request may ask for, over all its prompts, choices and tournaments.</summary>
+    public const int MostSamples = 256;
+
+    /// <summary>Requests that may be under way at once. One more is refused with 429.</summary>
+    public int MaxRequests { get; init; } = 256;
+
+    /// <summary>After so long a request is given up.</summary>
+    public TimeSpan RequestTimeout { get; init; } = TimeSpan.FromMinutes(10);
+}

@@ -1,0 +1,64 @@
+using System.Globalization;
+using Microsoft.AspNetCore.Http;
+using SelfJudge.Answering;
+using SelfJudge.Answering.Models;
+using SelfJudge.Answering.Replies;
+
+namespace SelfJudge.Hosting;
+
+/// <summary>The models that answer over HTTP, by name.</summary>
+internal sealed class ServedModels : IDisposable
+{
+    private readonly OrderedDictionary<string, (SubmittedModel Model, int Samples)> _models = [];
+    private volatile Dictionary<string, ModelClient>? _clients;
+
+    /// <summary>Finds the models and checks them, without loading any.</summary>
+    /// <exception cref="UserError">A model is not there, or a name cannot be used.</exception>
+    public ServedModels(ServeOptions options)
+    {
+        Options = options;
+        foreach (var served in options.Models)
+            if (served.Name.Length == 0 || served.Name.Contains('@') || !_models.TryAdd(served.Name,
+                (NamedModel.Resolve(served.Model, served.Template, served.JudgeTemplate, served.Adapter, null).Uncut(), served.Samples)))
+                throw new UserError($"'{served.Name}' cannot name a served model: give each one a name of its own, without @");
+    }
+
+    public ServeOptions Options { get; }
+
+    public IEnumerable<string> Names => _models.Keys;
+
+    /// <summary>Loads the models on every host.</summary>
+    /// <exception cref="NoModelHostException">The cluster has no model host. Requests succeed once one has joined.</exception>
+    public async Task Open(IGrainFactory grains)
+    {
+        var clients = _models.ToDictionary(m => m.Key, m => new ModelClient(grains, m.Value.Model));
+        try
+        {
+            await Task.WhenAll(clients.Values.Select(client => client.Open()));
+        }
+        finally
+        {
+            _clients = clients;
+        }
+    }
+
+    /// <summary>Reads NAME or NAME@SAMPLES.</summary>
+    /// <returns>The samples are null where the name gives none.</returns>
+    public (string Name, ModelClient Client, int? Samples, int Usual) Find(string named)
+    {
+        var parts = named.Split('@', 2);
+        if (!_models.TryGetValue(parts[0], out var served))
+            throw new ApiException(StatusCodes.Status404NotFound, $"there is no model '{parts[0]}'; served are {string.Join(", ", Names)}",
+                "model", "model_not_found");
+        int? samples = parts.Length == 1 ? null : int.TryParse(parts[1], NumberStyles.None, CultureInfo.InvariantCulture, out var count)
+            && count > 0 ? count : throw ApiException.Invalid("model", $"write the size of the tournament after @, as in {parts[0]}@8");
+        return (parts[0], _clients?[parts[0]] ?? throw new ApiException(StatusCodes.Status503ServiceUnavailable,
+            "the models are still being loaded; try again in a moment"), samples, served.Samples);
+    }
+
+    public void Dispose()
+    {
+        foreach (var (_, client) in Interlocked.Exchange(ref _clients, null) ?? [])
+            client.Dispose();
+    }
+}

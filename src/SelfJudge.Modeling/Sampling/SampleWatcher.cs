@@ -1,0 +1,22 @@
+using SelfJudge.Preferences.Sampling;
+
+namespace SelfJudge.Modeling.Sampling;
+
+/// <summary>Follows the samples of one prompt token by token. It is called on the thread that computes, so it must be quick.</summary>
+public abstract class SampleWatcher
+{
+    /// <summary>How many of the most likely tokens it is told at each position.</summary>
+    public int Alternatives { get; init; }
+
+    /// <summary>Whether it is told the prompt's tokens too. That costs the logits of every position of the prompt.</summary>
+    public bool ScoresPrompt { get; init; }
+
+    /// <summary>Is told the prompt's tokens from the second on, before any token is drawn: nothing predicts the first.</summary>
+    public virtual void Read(IReadOnlyList<ScoredToken> prompt)
+    {
+    }
+
+    /// <param name="finish">Why the sample ends with this token; null if it would go on.</param>
+    /// <returns>Whether the sample is to stop here.</returns>
+    public abstract bool Drawn(int sample, ScoredToken token, FinishReason? finish);
+}

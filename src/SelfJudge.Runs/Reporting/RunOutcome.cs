@@ -1,0 +1,117 @@
+using System.Runtime.InteropServices;
+using SelfJudge.Abstractions;
+using SelfJudge.Modeling.Files;
+using SelfJudge.Preferences.Evaluation;
+using SelfJudge.Preferences.Judging;
+using SelfJudge.Preferences.Recipes;
+using SelfJudge.Preferences.Templates;
+using SelfJudge.Runs.Folders;
+using SelfJudge.Runs.Judging;
+using SelfJudge.Runs.Logs;
+using SelfJudge.World;
+
+namespace SelfJudge.Runs.Reporting;
+
+/// <summary>Assembles a run's result and report from its stages, its logs and what its evaluation measured.</summary>
+internal sealed class RunOutcome(Recipe recipe, RunFolder folder, IReadOnlyList<StageSummary> stages)
+{
+    /// <summary>How many prompts are shown with their answers.</summary>
+    public const int Examples = 6;
+
+    private const int TripletsOfStage = 3;
+
+    public required IReadOnlyList<IReadOnlyList<Turn>> Prompts { get; init; }
+    public required IReadOnlyList<PolicyScores> Scores { get; init; }
+    public required IReadOnlyList<AnswerRow> Answers { get; init; }
+    public required IReadOnlyList<PolicyResult> Policies { get; init; }
+    public required IReadOnlyList<SelfRejectionPoint> SelfRejection { get; init; }
+    public required EvaluationJudgeResult? EvaluationJudge { get; init; }
+    public required BracketResult? Bracket { get; init; }
+
+    /// <summary>Writes the answers, the report, and last the result, which marks the run as completed.</summary>
+    public async Task Write(double seconds)
+    {
+        List<MetricsRow> metrics = [.. MetricsLog.Read(folder.Metrics)];
+        var result = await Result(seconds, metrics);
+        if (Answers.Count > 0)
+            AtomicFolder.WriteFile(folder.Answers, string.Concat(Answers.Select(a => a.ToJson() + "\n")));
+        AtomicFolder.WriteFile(folder.Report, await HtmlReport.Render(result, metrics, [.. BracketLog.Read(folder)]));
+        AtomicFolder.WriteFile(folder.Result, result.ToJson());
+    }
+
+    private async Task<RunResult> Result(double seconds, List<MetricsRow> metrics)
+    {
+        var judges = stages.Where(s => s.Judge.Count > 0)
+            .Select(s =>
+            new JudgeResult(s.Name, s.Judge["judge/accuracy"], s.Judge["judge/swap_consistency"], s.Judge["judge/position_bias"],
+            s.Judge["judge/tie_rate"], s.Judge["judge/ab_mass"],
+            s.Judge.Where(f => f.Key.StartsWith(JudgeMetrics.AccuracyOf, StringComparison.Ordinal))
+                .ToDictionary(f => f.Key[JudgeMetrics.AccuracyOf.Length..], f => f.Value))).ToList();
+        var mainJudge = judges.Find(j => recipe.Stages.Any(s => s.Name == j.Stage && s.Spec.TeachesJudging));
+        var triplets = stages.Aggregate(TripletCounts.None, (sum, s) => sum + s.Triplets);
+        var checks = stages.Where(s => s.JudgeCheck is not null).Select(s => CheckOf(s.Name, JudgeCheck.Of(s.JudgeCheck!))).ToList();
+        var shown = Scores.Count == 0 ? 0 : Math.Min(Examples, Prompts.Count);
+        return new RunResult
+        {
+            RunId = folder.Name,
+            Name = recipe.Name,
+            Seed = recipe.Seed,
+            TotalSeconds = seconds,
+            JudgeAccuracy = mainJudge?.Accuracy,
+            JudgeSwapConsistency = mainJudge?.SwapConsistency,
+            Stages = [.. stages.Select(s =>
+                new StageResult(s.Name, recipe.Stages.Single(r => r.Name == s.Name).Spec.Name, s.Seconds, s.Tokens,
+                    s.Tokens / Math.Max(1e-9, s.Seconds), s.TrainedParameters, s.Output, s.ModelStep))],
+            Judges = judges,
+            JudgeChecks = checks,
+            Health = RunHealth.Of(recipe, checks, metrics),
+            Interruptions = [.. InterruptionLog.Read(folder)],
+            Hosts = [.. HostLog.Read(folder)],
+            Policies = Policies,
+            EvaluationJudge = EvaluationJudge,
+            SelfRejection = SelfRejection,
+            Triplets = triplets,
+            Examples = [.. Enumerable.Range(0, shown).Select(i => i * Prompts.Count / shown)
+                .Select(i => new ExampleResult(Prompts[i][^1].Content, [.. Scores.Select(s => s.Answer(i))]))],
+            Bracket = Bracket,
+            SampledTriplets = await SampledTriplets(),
+            IsHeldOut = recipe.Evaluation is not null || Prompts.Count == 0,
+            Recipe = RecipeFile.Render(recipe),
+            Environment = new EnvironmentResult(string.Join(", ", stages.Select(s => s.Device).Distinct()), stages.Max(s => s.Workers),
+                RuntimeInformation.FrameworkDescription, SelfJudgeCluster.Version),
+        };
+    }
+
+    private JudgeCheckResult CheckOf(string stage, JudgeCheck check) =>
+        new JudgeCheckResult
+        {
+            Stage = stage,
+            Judge = recipe.JudgeOf(recipe.Stages.Single(s => s.Name == stage)).Called,
+            Pairs = check.Pairs,
+            Seconds = check.Seconds,
+            Accuracy = check.Accuracy,
+            AccuracyCi95 = [check.Interval.Low, check.Interval.High],
+            SwapConsistency = check.SwapConsistency,
+            PositionBias = check.PositionBias,
+            TieRate = check.TieRate,
+            Warning = check.FindProblem(recipe.Judge.GateSwapConsistency),
+        };
+
+    // Takes the first, a middle and the last triplet of every stage that made any.
+    private async Task<IReadOnlyList<TripletExample>> SampledTriplets() =>
+        [.. (await TripletLog.ReadAll(folder)).GroupBy(t => t.Stage).SelectMany(g => g.DistinctBy(t => t.Step).ToList() is var steps
+            ? Enumerable.Range(0, TripletsOfStage).Select(i => i * (steps.Count - 1) / (TripletsOfStage - 1)).Distinct()
+                .Select(i => steps[i]) : [])
+            .Select(t => new TripletExample
+            {
+                Stage = t.Stage,
+                Step = t.Step,
+                Prompt = t.Prompt[^1].Content,
+                Chosen = t.Chosen[0].Content,
+                Rejected = t.Rejected[0].Content,
+                ChosenScore = t.ChosenScore,
+                RejectedScore = t.RejectedScore,
+                OrdersAgree = t.OrdersAgree,
+                Prior = t.Prior,
+            })];
+}
