@@ -71,8 +71,8 @@ internal sealed class Sheet<TRow>(IReadOnlyList<(int Key, string Job)> jobs, str
             }
             catch (Exception e) when (e is not OperationCanceledException)
             {
-                throw new UserError($"{noun} {job.Item.Key} failed: {e.Message}\nthe {noun}s so far are in {file}; the same command goes "
-                    + $"on");
+                throw new UserError($"{noun} {job.Item.Key} failed: {e.Message}\n"
+                    + $"the {noun}s so far are in {file}; the same command goes on");
             }
             lock (_rows)
             {
