@@ -11,14 +11,7 @@ namespace SelfJudge.Bench.Measures;
 /// </summary>
 internal sealed record ModelFlops(DecoderConfig Config)
 {
-    private double Matrices
-    {
-        get
-        {
-            var projections = Projection.All(Config).Sum(p => (double)p.Inputs * p.Outputs);
-            return Config.NumHiddenLayers * projections;
-        }
-    }
+    private double Matrices { get; } = Layer.All(Config).SelectMany(layer => layer.Blocks).Sum(block => block.Multiplications);
 
     /// <param name="tokens">Tokens that pass through the layers.</param>
     /// <param name="seen">Tokens that each of them sees, summed.</param>

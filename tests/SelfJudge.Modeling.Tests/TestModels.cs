@@ -57,8 +57,7 @@ internal static class TestModels
     }
 
     public static DecoderModel Model(DecoderWeights weights, LoraAdapter? adapter = null, IKernels? kernels = null) =>
-        new(weights, adapter, kernels ?? CpuKernels.Instance,
-            new RotaryTable(RotaryFrequencies.Compute(weights.Config), weights.Config.MaxPositionEmbeddings));
+        new(weights, adapter, kernels ?? CpuKernels.Instance);
 
     /// <summary>An adapter on all projections whose B is not zero, so that it does something.</summary>
     public static LoraAdapter Adapter(DecoderConfig config, ulong seed = 3)

@@ -33,13 +33,8 @@ public static class AdapterFolder
     private static readonly string[] OtherModules = ["lm_head", "model.embed_tokens", "score"];
 
     // Of any model: shapes play no part in names.
-    private static readonly (string Name, Projection Projection)[] AllNames =
-    [
-        .. from projection in Projection.All(new DecoderConfig { VocabSize = 1, HiddenSize = 1, IntermediateSize = 1, NumHiddenLayers = 1,
-            NumAttentionHeads = 1, NumKeyValueHeads = 1, HeadDim = 1, MaxPositionEmbeddings = 1 })
-           from layer in Enumerable.Range(0, MostLayers)
-           select (projection.NameIn(layer), projection),
-    ];
+    private static readonly (string Name, Projection Projection)[] AllNames = NamesIn(Architecture.Llama),
+        FusedNames = NamesIn(Architecture.Phi3);
 
     private static readonly JsonSerializerOptions Indented = new() { WriteIndented = true };
 
@@ -133,7 +128,7 @@ public static class AdapterFolder
             JsonValue v when v.TryGetValue<string>(out var pattern) => Matching(pattern),
             _ => throw new InvalidDataException("target_modules is neither a list of names nor a pattern"),
         };
-        if (targets.Find(t => !AllNames.Any(n => Projection.Means(t, n.Name))) is { } other)
+        if (targets.Find(t => !AllNames.Concat(FusedNames).Any(n => Projection.Means(t, n.Name))) is { } other)
             throw new InvalidDataException(
                 $"target module {other} is not supported; supported are {string.Join(", ", Projection.Modules)}");
         if (targets.Count == 0)
@@ -150,6 +145,14 @@ public static class AdapterFolder
             AlphaPattern = Patterns<float>(json, "alpha_pattern", a => a > 0 && float.IsFinite(a)),
         };
     }
+
+    private static (string, Projection)[] NamesIn(Architecture family) =>
+    [
+        .. from projection in Projection.All(new DecoderConfig { VocabSize = 1, HiddenSize = 1, IntermediateSize = 1, NumHiddenLayers = 1,
+            NumAttentionHeads = 1, NumKeyValueHeads = 1, HeadDim = 1, MaxPositionEmbeddings = 1, Architecture = family })
+           from layer in Enumerable.Range(0, MostLayers)
+           select (projection.NameIn(layer), projection),
+    ];
 
     private static Dictionary<string, T>? Patterns<T>(JsonObject json, string key, Func<T, bool> isValid)
         where T : struct

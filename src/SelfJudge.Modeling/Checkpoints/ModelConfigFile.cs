@@ -1,14 +1,15 @@
 using System.Text.Json.Nodes;
 using SelfJudge.Modeling.Decoders;
 using SelfJudge.Modeling.Files;
+using static SelfJudge.Modeling.Checkpoints.ConfigValues;
 
 namespace SelfJudge.Modeling.Checkpoints;
 
 /// <summary>A Hugging Face <c>config.json</c>, in the older and the newer spelling of its keys.</summary>
 internal static class ModelConfigFile
 {
-    // far beyond any model: a damaged file must not ask for more than memory has
-    private const int MaxLayers = 1024, MaxDimension = 1 << 24;
+    // far beyond any model
+    private const int MaxLayers = 1024;
 
     private const int DefaultMaxWindowLayers = 28; // of every family that has the key
 
@@ -35,7 +36,7 @@ internal static class ModelConfigFile
             "rope_interleaved", "rope_interleave",
         "is_encoder_decoder", "add_cross_attention", "cross_attention_layers", "kv_lora_rank", "q_lora_rank", "rope_local_base_freq",
             "dual_chunk_attention_config", "use_mrope", "scale_depth",
-        "dim_model_base", "scale_attn_by_inverse_layer_idx", "compression_config",
+        "dim_model_base", "scale_attn_by_inverse_layer_idx", "compression_config", "use_bidirectional_attention", "lm_head_bias",
     ];
 
     /// <exception cref="InvalidDataException">A key is missing, damaged, or asks for what is not supported; the message names the
@@ -51,9 +52,7 @@ internal static class ModelConfigFile
         var attentionBias = json.Value<bool>("attention_bias") ?? false;
         if (attentionBias && family.QkvBias == Presence.Never)
             throw new InvalidDataException($"attention_bias is true, and a {family.ModelType} has no biases");
-        foreach (var key in new[] { "hidden_act", "hidden_activation" })
-            if ((json.Text(key) ?? "silu") is var activation and not ("silu" or "swish"))
-                throw new InvalidDataException($"{key} is {activation}; supported is silu");
+        CheckActivation(json, family);
         int hidden = Dimension(json, "hidden_size"), heads = Dimension(json, "num_attention_heads");
         var keyValueHeads = json["num_key_value_heads"] is not null ? Dimension(json, "num_key_value_heads")
             : !json.ContainsKey("num_key_value_heads") && family.DefaultKeyValueHeads is { } usual && heads % usual == 0 ? usual : heads;
@@ -68,12 +67,11 @@ internal static class ModelConfigFile
             throw new InvalidDataException($"head_dim is {headDim}; rotary positions need an even one");
         if ((long)heads * headDim > MaxDimension)
             throw new InvalidDataException($"num_attention_heads ({heads}) times head_dim ({headDim}) is more than {MaxDimension}");
-        CheckKin(json, headDim);
+        CheckKin(json, family, headDim);
         var positions = json["max_position_embeddings"] is null ? family.DefaultPositions : Dimension(json, "max_position_embeddings");
         var layers = Dimension(json, "num_hidden_layers", MaxLayers);
         var (window, slidingLayers) = ParseWindow(json, family, positions, layers);
-        var rope = RopeOf(json);
-        return new DecoderConfig
+        return RopeKeys.Read(json, FamilyKeys.Read(json, new DecoderConfig
         {
             Architecture = family,
             VocabSize = Dimension(json, "vocab_size"),
@@ -86,16 +84,14 @@ internal static class ModelConfigFile
             MaxPositionEmbeddings = positions,
             SlidingWindow = window,
             SlidingLayers = slidingLayers,
-            RmsNormEps = NotNegative(json.Value<float>("rms_norm_eps") ?? 1e-6f, "rms_norm_eps"),
-            RopeTheta = Positive(rope?.Value<double>("rope_theta") ?? json.Value<double>("rope_theta") ?? 10_000, "rope_theta"),
-            RopeScaling = ParseScaling(rope),
+            RmsNormEps = NotNegative(json.Value<float>("rms_norm_eps") ?? family.DefaultEps, "rms_norm_eps"),
             AttentionBias = attentionBias && family.QkvBias == Presence.ByKey,
-            TieWordEmbeddings = json.Value<bool>("tie_word_embeddings") ?? false,
+            TieWordEmbeddings = json.Value<bool>("tie_word_embeddings") ?? family.IsTiedByDefault,
             ScalarHead = isClassifier,
             BosTokenId = json.Value<int>("bos_token_id"),
             EosTokenIds = ParseEos(json, Dimension(json, "vocab_size")),
             InitializerRange = NotNegative(json.Value<float>("initializer_range") ?? 0.02f, "initializer_range"),
-        };
+        }));
     }
 
     private static void CheckQuantization(JsonObject json)
@@ -127,24 +123,31 @@ internal static class ModelConfigFile
             : named.FirstOrDefault() ?? "";
     }
 
-    // What other models of the same build compute besides. transformers reads none of it for a Llama or a Mistral; a
-    // checkpoint that asks for it was made for other code.
-    private static void CheckKin(JsonObject json, int headDim)
+    private static (string Key, string Name) ActivationOf(Architecture family) =>
+        family.Activation == Activation.Silu ? ("hidden_act", "silu") : ("hidden_activation", "gelu_pytorch_tanh");
+
+    // Gemma's configurations may also have a hidden_act, which transformers does not read.
+    private static void CheckActivation(JsonObject json, Architecture family)
     {
-        foreach (var key in Factors)
-            CheckFactor(json, key, 1);
-        CheckFactor(json, "attention_multiplier", 1 / Math.Sqrt(headDim));
-        CheckFactor(json, "query_pre_attn_scalar", headDim);
-        if (Array.Find(Switches, k => JsonFile.IsSet(json[k])) is { } on)
+        var (own, name) = ActivationOf(family);
+        foreach (var key in new[] { own, "hidden_activation" })
+            if (json.Text(key) is { } named && named != name && (named, name) != ("swish", "silu"))
+                throw new InvalidDataException($"{key} is {named}; supported is {name}");
+    }
+
+    // What other families compute besides. transformers does not read it for this one, so a checkpoint that asks for it was made for
+    // other code.
+    private static void CheckKin(JsonObject json, Architecture family, int headDim)
+    {
+        var own = FamilyKeys.Of(family).ToList();
+        (string Key, double Neutral)[] factors =
+            [.. Factors.Select(key => (key, 1.0)), (FactorKeys.Attention, 1 / Math.Sqrt(headDim)), (FactorKeys.QueryScalar, headDim)];
+        foreach (var (key, neutral) in factors.Where(factor => !own.Contains(factor.Key)))
+            CheckFactor(json, key, neutral);
+        if (Switches.Except(own).Concat(family.Unsupported).FirstOrDefault(k => JsonFile.IsSet(json[k])) is { } on)
             throw new InvalidDataException($"{on} is {JsonFile.Shown(json[on]!)}, which is not supported");
         if ((json.Text("position_embedding_type") ?? "rope") is var positions and not ("rope" or "rotary"))
             throw new InvalidDataException($"position_embedding_type is {positions}; supported is rope");
-    }
-
-    private static void CheckFactor(JsonObject json, string key, double neutral)
-    {
-        if (json.Value<double>(key) is { } factor && !(Math.Abs(factor - neutral) <= 1e-6 * neutral))
-            throw new InvalidDataException($"{key} is {JsonFile.Shown(json[key]!)}; supported is {neutral:0.######}");
     }
 
     // A token sees itself and the window - 1 before it. A window of all positions is none. A Mistral with layer_types is loaded by
@@ -153,12 +156,14 @@ internal static class ModelConfigFile
     {
         if (family.Window == WindowKeys.None)
             return (null, null);
-        var isOn = family.Window == WindowKeys.Always || json.Value<bool>("use_sliding_window") == true;
+        var isOn = family.Window != WindowKeys.Switched || json.Value<bool>("use_sliding_window") == true;
         var window = !isOn ? null
             : !json.ContainsKey("sliding_window") ? family.DefaultWindow
             : json["sliding_window"] is null ? null : Dimension(json, "sliding_window");
         List<bool>? sliding = json["layer_types"] switch
         {
+            null when family.Window == WindowKeys.Patterned =>
+                AllButEvery(Dimension(json, "sliding_window_pattern", usual: family.DefaultWindowPattern), layers),
             null => family.Window == WindowKeys.Switched && window is not null
                 ? FromLayer(json.Value<int>("max_window_layers") ?? DefaultMaxWindowLayers, layers) : null,
             JsonArray types => [.. types.Select(t =>
@@ -173,23 +178,17 @@ internal static class ModelConfigFile
         if (window is null && sliding?.Contains(true) == true)
             throw new InvalidDataException(
                 $"layer_types names sliding_attention, and {(isOn ? "sliding_window is missing" : "use_sliding_window is not true")}");
+        // Here the kind of a layer may decide more than its window.
+        if (family.Window == WindowKeys.Patterned)
+            return (window, sliding);
         if (window >= positions || sliding?.Contains(true) == false)
             return (null, null);
         return (window, window is null || sliding?.Contains(false) != true ? null : sliding);
     }
 
-    private static List<bool> FromLayer(int first, int layers) => [.. Enumerable.Range(0, layers).Select(i => i >= first)];
+    private static List<bool> AllButEvery(int period, int layers) => [.. Enumerable.Range(1, layers).Select(i => i % period != 0)];
 
-    // In newer files rope_parameters, in older ones rope_scaling.
-    private static JsonObject? RopeOf(JsonObject json)
-    {
-        foreach (var key in new[] { "rope_parameters", "rope_scaling" })
-            if (json[key] is { } value and not JsonObject)
-                throw new InvalidDataException($"{key} is {JsonFile.Shown(value)}, which is no object");
-        if (json["rope_parameters"] is { } newer && json["rope_scaling"] is { } older && !JsonNode.DeepEquals(newer, older))
-            throw new InvalidDataException("rope_parameters and rope_scaling contradict each other: leave one of them out");
-        return (json["rope_parameters"] ?? json["rope_scaling"]) as JsonObject;
-    }
+    private static List<bool> FromLayer(int first, int layers) => [.. Enumerable.Range(0, layers).Select(i => i >= first)];
 
     /// <summary>The end tokens that a configuration names: none, one, or a list.</summary>
     public static IReadOnlyList<int> ParseEos(JsonObject json, int vocabulary)
@@ -208,56 +207,11 @@ internal static class ModelConfigFile
                 + $"{vocabulary})");
     }
 
-    private static RopeScaling? ParseScaling(JsonObject? rope)
-    {
-        if (rope is null)
-            return null;
-        var type = rope.Text("rope_type") ?? rope.Text("type") ?? "default";
-        double Factor(string key) =>
-            Positive(rope.Value<double>(key) ?? throw new InvalidDataException($"{key} of the rope scaling is missing"), key);
-        string[] own = type switch
-        {
-            "default" => [],
-            "linear" => ["factor"],
-            "llama3" => ["factor", "low_freq_factor", "high_freq_factor"],
-            _ => throw new InvalidDataException($"rope scaling of type {type} is not supported; supported are linear and llama3"),
-        };
-        CheckFactor(rope, "partial_rotary_factor", 1);
-        if (rope.FirstOrDefault(p => p.Value is not null && !own.Contains(p.Key)
-            && p.Key is not ("rope_type" or "type" or "rope_theta" or "partial_rotary_factor" or "original_max_position_embeddings"))
-            is { Key: { } unknown })
-            throw new InvalidDataException($"{unknown} of the rope scaling is not supported where its type is {type}");
-        switch (type)
-        {
-            case "linear":
-                return new RopeScaling(type, Factor("factor"));
-            case "llama3":
-                var (low, high) = (Factor("low_freq_factor"), Factor("high_freq_factor"));
-                return high > low ? new RopeScaling(type, Factor("factor"), low, high, Dimension(rope, "original_max_position_embeddings"))
-                    : throw new InvalidDataException(
-                        $"high_freq_factor ({high}) of the rope scaling must be more than low_freq_factor ({low})");
-            default:
-                return null;
-        }
-    }
-
-    private static int Dimension(JsonObject json, string key, int most = MaxDimension) => json.Value<int>(key) switch
-    {
-        null => throw new InvalidDataException($"{key} is missing"),
-        { } value when value >= 1 && value <= most => value,
-        { } value => throw new InvalidDataException($"{key} is {value}; it must be between 1 and {most}"),
-    };
-
-    // Far beyond any model on either side, and such that every frequency made of them is a number.
-    private static double Positive(double value, string key) => value is >= 1e-30 and <= 1e30 ? value
-        : throw new InvalidDataException($"{key} is {value}; it must be more than 0{(value > 0 ? ", and between 1E-30 and 1E+30" : "")}");
-
-    private static float NotNegative(float value, string key) =>
-        value >= 0 && float.IsFinite(value) ? value : throw new InvalidDataException($"{key} is {value}; it must be 0 or more");
-
     public static JsonObject Render(DecoderConfig config)
     {
         var json = RenderModel(config);
+        RopeKeys.Write(json, config);
+        FamilyKeys.Write(json, config);
         if (config.ScalarHead)
             json["num_labels"] = 1;
         if (config.Architecture.Window != WindowKeys.None)
@@ -281,7 +235,7 @@ internal static class ModelConfigFile
     {
         ["architectures"] = new JsonArray(ClassOf(config)),
         ["model_type"] = config.Architecture.ModelType,
-        ["hidden_act"] = "silu",
+        [ActivationOf(config.Architecture).Key] = ActivationOf(config.Architecture).Name,
         ["vocab_size"] = config.VocabSize,
         ["hidden_size"] = config.HiddenSize,
         ["intermediate_size"] = config.IntermediateSize,
@@ -291,17 +245,6 @@ internal static class ModelConfigFile
         ["head_dim"] = config.HeadDim,
         ["max_position_embeddings"] = config.MaxPositionEmbeddings,
         ["rms_norm_eps"] = config.RmsNormEps,
-        ["rope_theta"] = config.RopeTheta,
-        ["rope_scaling"] = config.RopeScaling is not { } scaling ? null : scaling.Type == "linear"
-            ? new JsonObject { ["rope_type"] = "linear", ["factor"] = scaling.Factor }
-            : new JsonObject
-            {
-                ["rope_type"] = scaling.Type,
-                ["factor"] = scaling.Factor,
-                ["low_freq_factor"] = scaling.LowFreqFactor,
-                ["high_freq_factor"] = scaling.HighFreqFactor,
-                ["original_max_position_embeddings"] = scaling.OriginalMaxPositionEmbeddings,
-            },
         ["attention_bias"] = config.AttentionBias,
         ["mlp_bias"] = false,
         ["tie_word_embeddings"] = config.TieWordEmbeddings,

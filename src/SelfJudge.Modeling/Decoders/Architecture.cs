@@ -1,11 +1,12 @@
+using System.Collections.ObjectModel;
+
 namespace SelfJudge.Modeling.Decoders;
 
 /// <summary>
 /// A family of decoders as Hugging Face names it: what of a layer differs between families, which keys of a configuration
-/// say so, and what is meant where a key is left out. All have RMSNorm, rotary positions, grouped-query attention and SwiGLU
-/// (Touvron et al. 2023); a family is added by its descriptor here.
+/// say so, and what is meant where a key is left out. Whatever it does not say is as in Llama (Touvron et al. 2023).
 /// </summary>
-public sealed record Architecture
+public sealed partial record Architecture
 {
     /// <summary><c>model_type</c> of a configuration.</summary>
     public required string ModelType { get; init; }
@@ -40,59 +41,51 @@ public sealed record Architecture
     /// <summary><c>head_dim</c> where it is left out; null for the hidden size divided by the heads.</summary>
     public int? DefaultHeadDim { get; init; }
 
-    /// <summary>Llama 1, 2 and 3 (Touvron et al. 2023).</summary>
-    public static Architecture Llama { get; } = new()
-    {
-        ModelType = "llama",
-        ClassName = "Llama",
-        KindredClasses = ["Mistral"],
-        QkvBias = Presence.ByKey,
-        OutputBias = Presence.ByKey,
-        DefaultPositions = 2048,
-    };
+    /// <summary><c>rms_norm_eps</c> where it is left out.</summary>
+    public float DefaultEps { get; init; } = 1e-6f;
 
-    /// <summary>A Llama whose tokens attend within a sliding window (Jiang et al. 2023).</summary>
-    public static Architecture Mistral { get; } = new()
-    {
-        ModelType = "mistral",
-        ClassName = "Mistral",
-        KindredClasses = ["Llama"],
-        Window = WindowKeys.Always,
-        DefaultPositions = 131_072,
-        DefaultWindow = 4096,
-        DefaultKeyValueHeads = 8,
-    };
+    /// <summary><c>rope_theta</c> where it is left out.</summary>
+    public double DefaultRopeTheta { get; init; } = 10_000;
 
-    /// <summary>Qwen 1.5, 2 and 2.5: queries, keys and values have biases (Yang et al. 2024).</summary>
-    public static Architecture Qwen2 { get; } = new()
-    {
-        ModelType = "qwen2",
-        ClassName = "Qwen2",
-        QkvBias = Presence.Always,
-        Window = WindowKeys.Switched,
-        DefaultPositions = 32_768,
-        DefaultWindow = 4096,
-        DefaultKeyValueHeads = 32,
-    };
+    /// <summary><c>tie_word_embeddings</c> where it is left out.</summary>
+    public bool IsTiedByDefault { get; init; }
 
-    /// <summary>Qwen 3: queries and keys are normed in the place of biases, and heads have a size of their own (Yang et al.
-    /// 2025).</summary>
-    public static Architecture Qwen3 { get; } = new()
-    {
-        ModelType = "qwen3",
-        ClassName = "Qwen3",
-        QkvBias = Presence.ByKey,
-        OutputBias = Presence.ByKey,
-        NormsQueriesAndKeys = true,
-        Window = WindowKeys.Switched,
-        DefaultPositions = 32_768,
-        DefaultWindow = 4096,
-        DefaultKeyValueHeads = 32,
-        DefaultHeadDim = 128,
-    };
+    /// <summary>With <see cref="WindowKeys.Patterned"/>, every so many layers one sees all tokens.</summary>
+    public int DefaultWindowPattern { get; init; } = 1;
 
-    /// <summary>Every family that is read.</summary>
-    public static IReadOnlyList<Architecture> All { get; } = [Llama, Mistral, Qwen2, Qwen3];
+    /// <summary>The rotary base of layers with a window, where it is left out; null if they rotate like the others.</summary>
+    public double? DefaultLocalRopeTheta { get; init; }
+
+    /// <summary>Every so many layers one does not rotate, where that is left out; null if all rotate.</summary>
+    public int? DefaultNoRopeInterval { get; init; }
+
+    /// <summary>Whether its configurations may ask for LongRoPE (Ding et al. 2024).</summary>
+    public bool HasLongRope { get; init; }
+
+    public LayerNorms Norms { get; init; } = LayerNorms.Before;
+
+    /// <summary>Whether the norms of queries and keys span all heads, and not each head by itself.</summary>
+    public bool NormsAllHeadsTogether { get; init; }
+
+    /// <summary>Whether a norm multiplies by one plus its stored weight.</summary>
+    public bool NormsAddOne { get; init; }
+
+    /// <summary>Whether embeddings are multiplied by the root of the hidden size.</summary>
+    public bool ScalesEmbeddings { get; init; }
+
+    public Activation Activation { get; init; }
+
+    /// <summary>Whether checkpoints have <c>qkv_proj</c> and <c>gate_up_proj</c> in place of their parts.</summary>
+    public bool FusesProjections { get; init; }
+
+    /// <summary>Null for a family without mixtures of experts.</summary>
+    public ExpertStyle? Experts { get; init; }
+
+    /// <summary>The <see cref="FactorKeys"/> that it reads, each with its value where it is left out.</summary>
+    public IReadOnlyDictionary<string, double?> Factors { get; init; } = ReadOnlyDictionary<string, double?>.Empty;
+
+    /// <summary>Keys that switch on something of this family's own that is not computed here.</summary>
+    public IReadOnlyList<string> Unsupported { get; init; } = [];
 }
 
 /// <summary>Whether the models of a family have some parameters.</summary>
@@ -120,4 +113,7 @@ public enum WindowKeys
     /// <c>max_window_layers</c> on.
     /// </summary>
     Switched,
+
+    /// <summary><c>sliding_window</c>, in the layers that <c>layer_types</c> names, else in all but every so many.</summary>
+    Patterned,
 }

@@ -1,3 +1,4 @@
+using System.Collections.ObjectModel;
 using SelfJudge.Modeling.Kernels;
 
 namespace SelfJudge.Modeling.Decoders;
@@ -19,6 +20,18 @@ public sealed record DecoderConfig
     public float RmsNormEps { get; init; } = 1e-5f;
     public double RopeTheta { get; init; } = 10_000;
     public RopeScaling? RopeScaling { get; init; }
+
+    /// <summary>The rotary base of the layers with a window; null where they rotate like the others.</summary>
+    public double? LocalRopeTheta { get; init; }
+
+    /// <summary>Per layer whether it rotates queries and keys; null where all do.</summary>
+    public IReadOnlyList<bool>? RotatedLayers { get; init; }
+
+    /// <summary>Null for a model without mixtures of experts.</summary>
+    public ExpertsConfig? Experts { get; init; }
+
+    /// <summary>Its numbers by their <see cref="FactorKeys"/>. One that is not there changes nothing.</summary>
+    public IReadOnlyDictionary<string, double> Factors { get; init; } = ReadOnlyDictionary<string, double>.Empty;
 
     /// <summary>Whether projections have the biases that their family leaves to <c>attention_bias</c>.</summary>
     public bool AttentionBias { get; init; }
@@ -60,10 +73,40 @@ public sealed record DecoderConfig
     public HeadLayout Heads => new(NumAttentionHeads, NumKeyValueHeads, HeadDim);
 
     /// <summary>The heads of one layer, with its window.</summary>
-    public HeadLayout HeadsOf(int layer) => Heads with { Window = SlidingLayers?[layer] == false ? null : SlidingWindow };
+    public HeadLayout HeadsOf(int layer) =>
+        Heads with { Window = SlidingLayers?[layer] == false ? null : SlidingWindow, ScoreCap = Cap(FactorKeys.ScoreCap) };
+
+    /// <summary>The elements at the beginning of a head that are rotated.</summary>
+    internal int RotaryDim => (int)(HeadDim * Factor(FactorKeys.RotaryShare));
+
+    internal float EmbeddingScale => (float)((Architecture.ScalesEmbeddings ? Math.Sqrt(HiddenSize) : 1) * Factor(FactorKeys.Embedding));
+
+    internal float ResidualScale => (float)Factor(FactorKeys.Residual);
+
+    /// <summary>The factor on queries that turns the kernels' scale of scores, 1/√(head dim), into this model's.</summary>
+    internal float QueryScale => (float)(Factors.TryGetValue(FactorKeys.Attention, out var scale) ? scale * Math.Sqrt(HeadDim)
+        : Math.Sqrt(HeadDim / Factors.GetValueOrDefault(FactorKeys.QueryScalar, HeadDim)));
+
+    internal float LogitScale => (float)(1 / Factor(FactorKeys.LogitDivisor));
+
+    internal float? LogitCap => Cap(FactorKeys.LogitCap);
+
+    private double Factor(string key) => Factors.GetValueOrDefault(key, 1);
+
+    private float? Cap(string key) => Factors.TryGetValue(key, out var cap) ? (float)cap : null;
 }
 
 /// <summary>How rotary frequencies are stretched for contexts longer than the model was trained on.</summary>
-/// <param name="Type"><c>linear</c> or <c>llama3</c>.</param>
+/// <param name="Type"><c>linear</c>, <c>llama3</c> or <c>longrope</c>.</param>
 public sealed record RopeScaling(string Type, double Factor, double LowFreqFactor = 1, double HighFreqFactor = 4,
-    int OriginalMaxPositionEmbeddings = 8192);
+    int OriginalMaxPositionEmbeddings = 8192)
+{
+    /// <summary>LongRoPE's divisor of each frequency, for sequences within the original positions.</summary>
+    public IReadOnlyList<double>? ShortFactors { get; init; }
+
+    /// <summary>The same for longer sequences.</summary>
+    public IReadOnlyList<double>? LongFactors { get; init; }
+
+    /// <summary>The factor on what is rotated.</summary>
+    public double Magnitude { get; init; } = 1;
+}

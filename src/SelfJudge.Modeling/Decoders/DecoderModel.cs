@@ -5,17 +5,17 @@ using static TorchSharp.torch;
 namespace SelfJudge.Modeling.Decoders;
 
 /// <summary>
-/// A decoder of the Llama build (Touvron et al. 2023): RMSNorm, rotary positions, grouped-query attention, SwiGLU, and what its
-/// <see cref="Architecture"/> has besides; base weights and, where given, an adapter beside them. The gradient is written out by
-/// hand next to the forward pass: it keeps what it needs and nothing else, adds straight into the gradient buffer, and leaves no
-/// graph of temporaries to the collector. Activations, gradients and adapters are float32; base weights that are not trained may
-/// be held in bfloat16. Shapes: T packed tokens, D hidden size. All calls happen inside a dispose scope, on one thread at a time
-/// per scope.
+/// A decoder: an embedding, layers of blocks, a final norm and a head; base weights and, where given, an adapter beside them. The
+/// gradient is written out by hand next to the forward pass: it keeps what it needs and nothing else, adds straight into the gradient
+/// buffer, and leaves no graph of temporaries to the collector. Activations, gradients and adapters are float32; base weights that are
+/// not trained may be held in bfloat16. Shapes: T packed tokens, D hidden size. All calls happen inside a dispose scope, on one thread
+/// at a time per scope.
 /// </summary>
-public sealed partial class DecoderModel(DecoderWeights weights, LoraAdapter? adapter, IKernels kernels, RotaryTable rotary)
+/// <param name="positions">The longest sequence, where that is to be other than the configuration's.</param>
+public sealed class DecoderModel(DecoderWeights weights, LoraAdapter? adapter, IKernels kernels, int? positions = null)
 {
-    private readonly HeadLayout[] _heads = [.. Enumerable.Range(0, weights.Config.NumHiddenLayers).Select(weights.Config.HeadsOf)];
-    private readonly float _eps = weights.Config.RmsNormEps;
+    private readonly int _positions = positions ?? weights.Config.MaxPositionEmbeddings;
+    private readonly RotaryTable?[] _rotary = RotaryFrequencies.Tables(weights.Config, positions ?? weights.Config.MaxPositionEmbeddings);
 
     public DecoderWeights Weights { get; } = weights;
     public LoraAdapter? Adapter { get; } = adapter;
@@ -26,40 +26,112 @@ public sealed partial class DecoderModel(DecoderWeights weights, LoraAdapter? ad
     /// none.</summary>
     public Tensor? Score => Adapter?.Score ?? Weights.Score;
 
-    // What the rows of a layer, or some of them, make of the tokens that they see, from queries, keys and values [T, RowWidth] after
-    // rotation: the heads' outputs and, where a gradient may be taken, the log-sum-exp of the scores.
-    private delegate (Tensor Out, Tensor? LogSumExp) Attention(int layer, Tensor qkv, int[]? rows);
+    /// <summary>Bytes of what <see cref="Prepare"/> made.</summary>
+    internal long PreparedBytes => Matrices.Sum(m => m.Prepared?.Bytes ?? 0);
+
+    private IEnumerable<WeightMatrix> Matrices =>
+        [.. Weights.Matrices, Weights.Head, .. Adapter?.Parts.SelectMany(p => new[] { p.A, p.B }) ?? []];
 
     /// <summary>Hidden states [T, D] after the final norm. With a tape, what <see cref="Backward"/> needs is kept on it.</summary>
     public Tensor Hidden(PackedBatch batch, Tape? tape = null)
     {
         if (tape is not null && batch.Prefixes is not null)
             throw new ArgumentException("no gradient is taken of sequences whose beginnings a cache holds: pack them whole");
-        return Hidden(batch, Packed(batch), tape, null);
+        return Hidden(PassOf(batch, Packed(batch)), tape, null);
     }
 
     /// <summary>
     /// The same for some of the rows [rows, D]. Of the others nothing is computed in the last layer but its first product, of which
     /// the keys and values are needed.
     /// </summary>
-    public Tensor HiddenOf(PackedBatch batch, int[] rows) => Hidden(batch, Packed(batch), null, rows);
+    public Tensor HiddenOf(PackedBatch batch, int[] rows) => Hidden(PassOf(batch, Packed(batch)), null, rows);
 
     /// <summary>
     /// Hidden states [T, D] of sequences continued from their cache slots, to which the new tokens are appended; with
     /// <paramref name="rows"/>, those of these rows as in <see cref="HiddenOf"/>.
     /// </summary>
     public Tensor Hidden(PackedBatch batch, KvCache cache, int[] slots, int[]? rows = null) =>
-        Hidden(batch, Cached(batch, cache, slots), null, rows);
+        Hidden(PassOf(batch, Cached(batch, cache, slots)), null, rows);
 
-    private Tensor Hidden(PackedBatch batch, Attention attend, Tape? tape, int[]? rows)
+    /// <summary>
+    /// Adds the gradient of every trained parameter, given that of the hidden states [T, D]. Base weights are trained
+    /// if <paramref name="base"/> is given, the adapter if <paramref name="adapterGradient"/> is.
+    /// </summary>
+    public void Backward(Tape tape, Tensor dHidden, DecoderWeights? @base, LoraAdapter? adapterGradient)
     {
-        if (batch.Positions.Length > 0 && batch.Positions.Max() is var last && last >= rotary.Positions)
-            throw new ArgumentException($"a sequence of {last + 1} tokens is longer than the {rotary.Positions} positions of the model");
-        var x = Embed(batch.Tokens);
-        for (var i = 0; i < Weights.Layers.Count; i++)
+        var pass = PassOf(tape.Batch, Packed(tape.Batch)) with { Gradient = @base, AdapterGradient = adapterGradient };
+        var dX = Ops.ZerosLike(dHidden);
+        pass.NormBackward(TensorNames.FinalNorm, dHidden, tape.Last!, dX);
+        for (var i = Weights.Layers.Count - 1; i >= 0; i--)
+        {
+            using var scope = Ops.Scope();
+            var layer = Weights.Layers[i];
+            layer.Backward(pass, tape.Checkpointing ? layer.Recompute(pass, tape.Inputs[i]) : tape.Layers[i], dX);
+        }
+        if (@base is not null)
+            Kernels.EmbedBackward(tape.Batch.Tokens, Scaled(dX, Config.EmbeddingScale), @base.Embedding);
+    }
+
+    /// <summary>Logits [rows, vocab] of hidden states [rows, D].</summary>
+    public Tensor Logits(Tensor hidden)
+    {
+        var logits = Ops.Empty(hidden.device, ScalarType.Float32, hidden.size(0), Config.VocabSize);
+        LogitsInto(logits, hidden);
+        return logits;
+    }
+
+    /// <summary>The same into memory that is there.</summary>
+    public void LogitsInto(Tensor logits, Tensor hidden)
+    {
+        Kernels.LogitsInto(logits, hidden, Weights.Head);
+        Scaled(logits, Config.LogitScale);
+        if (Config.LogitCap is { } cap)
+            Ops.SoftCapInto(logits, cap);
+    }
+
+    /// <summary>The derivative of each logit by the head's product, broadcast; null where that is 1.</summary>
+    public Tensor? LogitsSlope(Tensor logits) =>
+        Config.LogitCap is { } cap ? Ops.Affine(Ops.Multiply(logits, logits), -Config.LogitScale / cap / cap, Config.LogitScale)
+        : Config.LogitScale != 1 ? Ops.FromArray([Config.LogitScale], logits.device, 1) : null;
+
+    /// <summary>The gradient [rows, D] of the head's product with respect to the hidden states.</summary>
+    public Tensor LogitsBackward(Tensor dProduct) => Kernels.TimesBackward(dProduct, Weights.Head);
+
+    /// <summary>
+    /// Makes one worker's share of the matrices ready for products with few rows, as generation has them. Until
+    /// <see cref="Release"/> the weights must not change.
+    /// </summary>
+    public void Prepare(int worker, int workers)
+    {
+        // The largest first, each to the worker that has least: of most models the head is as large as all layers together.
+        var loads = new long[workers];
+        foreach (var matrix in Matrices.OrderByDescending(m => m.Weight.NumberOfElements))
+        {
+            var least = Array.IndexOf(loads, loads.Min());
+            loads[least] += matrix.Weight.NumberOfElements;
+            if (least == worker)
+                Kernels.Prepare(matrix);
+        }
+    }
+
+    /// <summary>Gives back what <see cref="Prepare"/> made. Nothing is left to do where nothing was made.</summary>
+    public void Release()
+    {
+        foreach (var matrix in Matrices)
+            matrix.Release();
+    }
+
+    private LayerPass PassOf(PackedBatch batch, Attend attend) => new(Weights, Adapter, Kernels, layer => _rotary[layer], batch, attend);
+
+    private Tensor Hidden(LayerPass pass, Tape? tape, int[]? rows)
+    {
+        if (pass.Batch.Positions.Length > 0 && pass.Batch.Positions.Max() is var last && last >= _positions)
+            throw new ArgumentException($"a sequence of {last + 1} tokens is longer than the {_positions} positions of the model");
+        var x = Scaled(Embed(pass.Batch.Tokens), Config.EmbeddingScale);
+        foreach (var layer in Weights.Layers)
         {
             var entered = x;
-            x = Layer(i, entered, batch, attend, tape, i == Weights.Layers.Count - 1 ? rows : null);
+            x = Through(layer, layer == Weights.Layers[^1] ? pass with { Rows = rows } : pass, entered, tape);
             if (tape is null)
                 entered.Dispose();
             else if (tape.Checkpointing)
@@ -67,7 +139,22 @@ public sealed partial class DecoderModel(DecoderWeights weights, LoraAdapter? ad
         }
         if (tape is not null)
             tape.Last = x;
-        return RmsNorm(x, Weights.Norm);
+        return pass.Norm(TensorNames.FinalNorm, x);
+    }
+
+    private static Tensor Through(Layer layer, LayerPass pass, Tensor x, Tape? tape)
+    {
+        using var scope = Ops.Scope();
+        var kept = tape is { Checkpointing: false } ? new LayerTape() : null;
+        var result = layer.Forward(pass, x, kept);
+        if (kept is not null)
+        {
+            tape!.Layers.Add(kept);
+            scope.MoveToOuter(kept.Made);
+        }
+        else
+            tape?.Inputs.Add(x);
+        return scope.MoveToOuter(result);
     }
 
     // To where the layer's own tensors lay, which are gone: those of the next layer do not quite fit between two outputs that are kept, and
@@ -79,81 +166,33 @@ public sealed partial class DecoderModel(DecoderWeights weights, LoraAdapter? ad
         return moved;
     }
 
-    // With rows, it gives those alone.
-    private Tensor Layer(int index, Tensor x, PackedBatch batch, Attention attend, Tape? tape, int[]? rows)
+    // In place.
+    private static Tensor Scaled(Tensor x, float factor)
     {
-        using var scope = Ops.Scope();
-        var keeps = tape is { Checkpointing: false };
-        var t = Activate(index, x, batch, attend, keeps, rows);
-        var result = Project(index, FusedProjection.Down, t.Activated, t.Down, t.Middle);
-        if (keeps)
-        {
-            tape!.Layers.Add(t);
-            scope.MoveToOuter(t.Made);
-        }
-        else
-            tape?.Inputs.Add(x);
-        return scope.MoveToOuter(result);
-    }
-
-    // A layer up to its last product, of which the gradient needs the input and not the result.
-    private LayerTape Activate(int index, Tensor x, PackedBatch batch, Attention attend, bool forGradient, int[]? rows = null)
-    {
-        var layer = Weights.Layers[index];
-        var down = forGradient ? new Dictionary<LoraPart, Tensor>() : null;
-        var normed = RmsNorm(x, layer.InputNorm);
-        var qkv = Project(index, FusedProjection.Qkv, normed, down);
-        var unnormed = layer.QueryNorm is null ? null : NormHeads(index, qkv, forGradient);
-        Kernels.Rotate(qkv, _heads[index], batch.Positions, rotary);
-        var (attended, logSumExp) = attend(index, qkv, rows);
-        x = Rows(x, rows);
-        var middle = Project(index, FusedProjection.Output, attended, down, x);
-        var middleNormed = RmsNorm(middle, layer.PostAttentionNorm);
-        var gateUp = Project(index, FusedProjection.GateUp, middleNormed, down);
-        return new LayerTape
-        {
-            Input = x,
-            Normed = normed,
-            Unnormed = unnormed,
-            Qkv = qkv,
-            Attended = attended,
-            LogSumExp = logSumExp,
-            Middle = middle,
-            MiddleNormed = middleNormed,
-            GateUp = gateUp,
-            Activated = Kernels.SwiGlu(gateUp),
-            Down = down,
-        };
-    }
-
-    // In place; where a gradient may be taken, it gives queries and keys as they were.
-    private Tensor? NormHeads(int index, Tensor qkv, bool forGradient)
-    {
-        var (layer, heads) = (Weights.Layers[index], _heads[index]);
-        var unnormed = forGradient ? Ops.Copy(qkv.narrow(1, 0, heads.QueryWidth + heads.KeyValueWidth)) : null;
-        Kernels.NormHeads(qkv, heads, Wide(layer.QueryNorm!), Wide(layer.KeyNorm!), _eps);
-        return unnormed;
+        if (factor != 1)
+            Ops.ScaleInto(x, factor);
+        return x;
     }
 
     // Within the batch's own sequences, and what a prefix cache has of them and is given.
-    private Attention Packed(PackedBatch batch) => (layer, qkv, rows) =>
+    private Attend Packed(PackedBatch batch) => (layer, heads, qkv, rows) =>
     {
         HeldRows? held = null;
         if (batch.Prefixes is { } prefixes)
         {
             held = new HeldRows(prefixes.Cache.Layer(layer), prefixes.Offsets, prefixes.Held);
-            Kernels.CopyKeysValues(qkv, _heads[layer], prefixes.Computed, held.KeysValues, prefixes.Places);
+            Kernels.CopyKeysValues(qkv, heads, prefixes.Computed, held.KeysValues, prefixes.Places);
         }
-        return Kernels.Attend(qkv, _heads[layer], batch.Offsets, batch.Shared, held, rows);
+        return Kernels.Attend(qkv, heads, batch.Offsets, batch.Shared, held, rows);
     };
 
     // To all that the slots hold, to which the batch is appended.
-    private Attention Cached(PackedBatch batch, KvCache cache, int[] slots)
+    private Attend Cached(PackedBatch batch, KvCache cache, int[] slots)
     {
         var lengths = Array.ConvertAll(slots, cache.Length);
         int[][] blocks = [.. slots.Select((slot, i) => cache.Extend(slot, batch.Offsets[i + 1] - batch.Offsets[i]))];
-        return (layer, qkv, rows) =>
-            (Rows(Kernels.AttendCached(qkv, _heads[layer], batch.Offsets, blocks, lengths, cache.Layer(layer)), rows), null);
+        return (layer, heads, qkv, rows) =>
+            (LayerPass.RowsOf(Kernels.AttendCached(qkv, heads, batch.Offsets, blocks, lengths, cache.Layer(layer)), rows), null);
     }
 
     private Tensor Embed(int[] tokens)
@@ -161,12 +200,6 @@ public sealed partial class DecoderModel(DecoderWeights weights, LoraAdapter? ad
         if (!Weights.IsNarrow)
             return Kernels.Embed(Weights.Embedding, tokens);
         IndexCheck.Rows(tokens, Config.VocabSize, "token");
-        return Wide(Ops.Rows(Weights.Embedding, Ops.FromArray(tokens, Weights.Embedding.device)));
+        return Ops.To(Ops.Rows(Weights.Embedding, Ops.FromArray(tokens, Weights.Embedding.device)), ScalarType.Float32);
     }
-
-    private Tensor RmsNorm(Tensor x, Tensor weight) => Kernels.RmsNorm(x, Wide(weight), _eps);
-
-    private static Tensor Rows(Tensor x, int[]? rows) => rows is null ? x : Ops.Rows(x, Ops.FromArray(rows, x.device));
-
-    private Tensor Wide(Tensor weight) => Weights.IsNarrow ? Ops.To(weight, ScalarType.Float32) : weight;
 }

@@ -8,6 +8,9 @@ namespace SelfJudge.Modeling.Decoders;
 /// <summary>The weights of a decoder, or a gradient of the same shape.</summary>
 public sealed class DecoderWeights : IDisposable
 {
+    private readonly Dictionary<string, (WeightMatrix Matrix, Tensor? Bias)> _linears;
+    private readonly Dictionary<string, Tensor> _norms;
+
     public DecoderWeights(DecoderConfig config, Device device, ScalarType type = ScalarType.Float32)
         : this(config, new FlatBuffer(ParameterLayout.Of(config), device, type))
     {
@@ -19,8 +22,11 @@ public sealed class DecoderWeights : IDisposable
         Buffer = buffer;
         IsNarrow = buffer.Flat.dtype != ScalarType.Float32;
         Embedding = buffer.View(TensorNames.Embedding);
-        Layers = [.. Enumerable.Range(0, config.NumHiddenLayers).Select(i => new LayerWeights(config, buffer, i))];
-        Norm = buffer.View(TensorNames.FinalNorm);
+        Layers = Layer.All(config);
+        _linears = Layers.SelectMany(layer => layer.Linears).ToDictionary(linear => linear.Name, linear => (
+            new WeightMatrix(buffer.View(TensorNames.Matrix(linear.Layer, linear.Parts[0]), linear.Outputs)),
+            linear.HasBias ? buffer.View(TensorNames.Bias(linear.Layer, linear.Parts[0]), linear.Outputs) : null));
+        _norms = buffer.Layout.Parameters.Where(p => p.Role == ParameterRole.Norm).ToDictionary(p => p.Name, p => buffer.View(p.Name));
         Score = config.ScalarHead ? buffer.View(TensorNames.Score) : null;
         Head = new WeightMatrix(config.TieWordEmbeddings ? Embedding : buffer.View(TensorNames.Head));
     }
@@ -33,16 +39,24 @@ public sealed class DecoderWeights : IDisposable
 
     /// <summary>[vocab, hidden]</summary>
     public Tensor Embedding { get; }
-    public IReadOnlyList<LayerWeights> Layers { get; }
 
-    /// <summary>[hidden]</summary>
-    public Tensor Norm { get; }
+    /// <summary>The norm after the last layer: [hidden].</summary>
+    public Tensor Norm => _norms[TensorNames.FinalNorm];
 
     /// <summary>The scalar head [1, hidden], where the model has one.</summary>
     public Tensor? Score { get; }
 
     /// <summary>[vocab, hidden]; the embedding itself where the two are tied.</summary>
     public WeightMatrix Head { get; }
+
+    internal IReadOnlyList<Layer> Layers { get; }
+
+    /// <summary>The fused matrices of all layers.</summary>
+    internal IEnumerable<WeightMatrix> Matrices => _linears.Values.Select(linear => linear.Matrix);
+
+    internal (WeightMatrix Matrix, Tensor? Bias) this[Linear linear] => _linears[linear.Name];
+
+    internal Tensor NormOf(string name) => _norms[name];
 
     /// <summary>A model of random weights: matrices normal with <see cref="DecoderConfig.InitializerRange"/>, those that write to the
     /// residual stream divided by sqrt(2·layers), norms 1, biases 0. The same seed gives the same weights everywhere.</summary>
@@ -59,7 +73,7 @@ public sealed class DecoderWeights : IDisposable
         void Draw(Parameter p, long first, Span<float> values)
         {
             if (p.Role is ParameterRole.Norm or ParameterRole.Bias)
-                values.Fill(p.Role == ParameterRole.Norm ? 1f : 0f);
+                values.Fill(p.Role == ParameterRole.Norm && !config.Architecture.NormsAddOne ? 1f : 0f);
             else
                 CounterRandom.FillNormal(values, Seeds.Derive(seed, p.Name), Deviation(p.Role));
         }
@@ -93,31 +107,4 @@ public sealed class DecoderWeights : IDisposable
     }
 
     public void Dispose() => Buffer.Dispose();
-}
-
-/// <summary>The weights of one layer.</summary>
-public sealed class LayerWeights(DecoderConfig config, FlatBuffer buffer, int layer)
-{
-    public Tensor InputNorm { get; } = buffer.View(TensorNames.InputNorm(layer));
-    public Tensor PostAttentionNorm { get; } = buffer.View(TensorNames.PostAttentionNorm(layer));
-
-    /// <summary>[head dim] The norms of queries and of keys; null where they have none.</summary>
-    public Tensor? QueryNorm { get; } = config.Architecture.NormsQueriesAndKeys ? buffer.View(TensorNames.QueryNorm(layer)) : null;
-    public Tensor? KeyNorm { get; } = config.Architecture.NormsQueriesAndKeys ? buffer.View(TensorNames.KeyNorm(layer)) : null;
-
-    /// <summary>The four fused matrices, indexed by <see cref="FusedProjection"/>.</summary>
-    public WeightMatrix[] Fused { get; } =
-        [.. Fuse(config).Select(parts => new WeightMatrix(buffer.View(TensorNames.Matrix(layer, parts.First()), Outputs(parts))))];
-
-    /// <summary>[outputs] Their biases; null where one has none.</summary>
-    public Tensor?[] Biases { get; } =
-        [.. Fuse(config).Select(parts => config.HasBias(parts.Key) ? buffer.View(TensorNames.Bias(layer, parts.First()), Outputs(parts))
-            : null)];
-
-    public WeightMatrix this[FusedProjection projection] => Fused[(int)projection];
-
-    private static IEnumerable<IGrouping<FusedProjection, Projection>> Fuse(DecoderConfig config) =>
-        Projection.All(config).GroupBy(p => p.Fused);
-
-    private static long Outputs(IEnumerable<Projection> parts) => parts.Sum(p => (long)p.Outputs);
 }

@@ -31,6 +31,27 @@ public sealed record LoraConfig(int Rank, float Alpha, IReadOnlyList<string> Tar
     public float ScaleOf(int layer, Projection projection) =>
         ScaleBy(RankOf(layer, projection), ModulePattern.Find(AlphaPattern, projection.NameIn(layer), Alpha));
 
+    /// <summary>
+    /// The adapter that a recipe's targets mean for a model. A projection that the family fuses stands for the fused one, and a model with
+    /// experts is adapted in attention only.
+    /// </summary>
+    public LoraConfig For(DecoderConfig model)
+    {
+        if (model.Architecture.FusesProjections)
+            return this with
+            {
+                TargetModules = [.. TargetModules.Select(target => target switch
+                {
+                    "q_proj" or "k_proj" or "v_proj" => "qkv_proj",
+                    "gate_proj" or "up_proj" => "gate_up_proj",
+                    _ => target,
+                }).Distinct()],
+            };
+        // If nothing would be left, the targets stay, and the layout says what is wrong with them.
+        return model.Experts is not null && TargetModules.Except(["gate_proj", "up_proj", "down_proj"]).ToList() is [_, ..] attention
+            ? this with { TargetModules = attention } : this;
+    }
+
     private float ScaleBy(int rank, float alpha) => alpha / (RankStabilized ? MathF.Sqrt(rank) : rank);
 }
 
@@ -40,7 +61,7 @@ public sealed record LoraConfig(int Rank, float Alpha, IReadOnlyList<string> Tar
 /// </summary>
 public sealed class LoraAdapter : IDisposable
 {
-    private readonly ILookup<(int Layer, FusedProjection Fused), LoraPart> _parts;
+    private readonly ILookup<string, LoraPart> _parts;
 
     public LoraAdapter(DecoderConfig model, LoraConfig config, Device device)
         : this(model, config, new FlatBuffer(ParameterLayout.Of(model, config), device))
@@ -53,11 +74,11 @@ public sealed class LoraAdapter : IDisposable
         Config = config;
         Buffer = buffer;
         Score = config.ScalarHead ? buffer.View(TensorNames.AdapterScore) : null;
-        _parts = (from layer in Enumerable.Range(0, model.NumHiddenLayers)
-                  from projection in Projection.All(model)
-                  where config.Targets(layer, projection)
-                  select (Key: (layer, projection.Fused), Part: new LoraPart(projection, buffer, layer, config.ScaleOf(layer, projection))))
-                 .ToLookup(x => x.Key, x => x.Part);
+        _parts = (from linear in Layer.All(model).SelectMany(layer => layer.Linears)
+                  from projection in linear.Parts
+                  where linear.IsAdaptable && config.Targets(linear.Layer, projection)
+                  select (linear.Name, Part: new LoraPart(projection, buffer, linear.Layer, config.ScaleOf(linear.Layer, projection))))
+                 .ToLookup(x => x.Name, x => x.Part);
     }
 
     public DecoderConfig Model { get; }
@@ -71,12 +92,12 @@ public sealed class LoraAdapter : IDisposable
     public IEnumerable<LoraPart> Parts => _parts.SelectMany(p => p);
 
     /// <summary>The adapted projections within one fused matrix of a layer.</summary>
-    public IEnumerable<LoraPart> PartsOf(int layer, FusedProjection fused) => _parts[(layer, fused)];
+    internal IEnumerable<LoraPart> PartsOf(Linear linear) => _parts[linear.Name];
 
     /// <summary>A new adapter that changes nothing yet: A uniform in ±1/sqrt(inputs) as PEFT draws it, B and a scalar head zero.</summary>
     public static LoraAdapter Random(DecoderConfig model, LoraConfig config, Device device, ulong seed)
     {
-        var adapter = new LoraAdapter(model, config, device);
+        var adapter = new LoraAdapter(model, config.For(model), device);
         using var scope = Ops.Scope();
         foreach (var p in adapter.Buffer.Layout.Parameters.Where(p => p.Role == ParameterRole.AdapterDown))
         {

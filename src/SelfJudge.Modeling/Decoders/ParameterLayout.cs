@@ -16,46 +16,20 @@ public sealed class ParameterLayout
     /// <summary>Elements of the flat buffer: the parameter count.</summary>
     public long Size { get; private set; }
 
-    /// <summary>
-    /// All parameters of a model. Matrices that share an input follow each other (q, k, v; gate, up), so that one view
-    /// of the buffer is their fused matrix and one product serves them; so do their biases.
-    /// </summary>
+    /// <summary>All parameters of a model, as its blocks declare them.</summary>
     public static ParameterLayout Of(DecoderConfig config)
     {
         var layout = new ParameterLayout();
         long hidden = config.HiddenSize;
-        var projections = Projection.All(config).ToLookup(p => p.Fused);
         layout.Add(TensorNames.Embedding, ParameterRole.Embedding, config.VocabSize, hidden);
-        for (var i = 0; i < config.NumHiddenLayers; i++)
-        {
-            layout.Add(TensorNames.InputNorm(i), ParameterRole.Norm, hidden);
-            AddFused(i, FusedProjection.Qkv, ParameterRole.Matrix);
-            if (config.Architecture.NormsQueriesAndKeys)
-            {
-                layout.Add(TensorNames.QueryNorm(i), ParameterRole.Norm, config.HeadDim);
-                layout.Add(TensorNames.KeyNorm(i), ParameterRole.Norm, config.HeadDim);
-            }
-            AddFused(i, FusedProjection.Output, ParameterRole.ResidualMatrix);
-            layout.Add(TensorNames.PostAttentionNorm(i), ParameterRole.Norm, hidden);
-            AddFused(i, FusedProjection.GateUp, ParameterRole.Matrix);
-            AddFused(i, FusedProjection.Down, ParameterRole.ResidualMatrix);
-        }
+        foreach (var (name, role, shape) in Layer.All(config).SelectMany(layer => layer.Parameters))
+            layout.Add(name, role, shape);
         layout.Add(TensorNames.FinalNorm, ParameterRole.Norm, hidden);
         if (!config.TieWordEmbeddings)
             layout.Add(TensorNames.Head, ParameterRole.Head, config.VocabSize, hidden);
         if (config.ScalarHead)
             layout.Add(TensorNames.Score, ParameterRole.ScalarHead, 1, hidden);
         return layout;
-
-        void AddFused(int layer, FusedProjection fused, ParameterRole role)
-        {
-            foreach (var projection in projections[fused])
-                layout.Add(TensorNames.Matrix(layer, projection), role, projection.Outputs, projection.Inputs);
-            if (!config.HasBias(fused))
-                return;
-            foreach (var projection in projections[fused])
-                layout.Add(TensorNames.Bias(layer, projection), ParameterRole.Bias, projection.Outputs);
-        }
     }
 
     /// <summary>The A and B matrices of an adapter, layer by layer, with PEFT's names; then its scalar head, where it has one.</summary>
@@ -69,7 +43,8 @@ public sealed class ParameterLayout
         if (lora.TargetModules.FirstOrDefault(t =>
             !Enumerable.Range(0, config.NumHiddenLayers).Any(i => projections.Any(p => p.IsNamed(i, t)))) is { } nothing)
             throw new ArgumentException(
-                $"the adapter's target {nothing} is no projection of the model; they are {string.Join(", ", Projection.Modules)}");
+                $"the adapter's target {nothing} is no projection of the model; they are "
+                + string.Join(", ", projections.Select(p => p.Module)));
         for (var i = 0; i < config.NumHiddenLayers; i++)
             foreach (var projection in projections.Where(p => lora.Targets(i, p)))
             {

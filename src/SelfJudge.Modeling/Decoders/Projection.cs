@@ -5,11 +5,11 @@ namespace SelfJudge.Modeling.Decoders;
 /// <summary>The four matrix products of a layer; projections that share an input are fused into one.</summary>
 public enum FusedProjection { Qkv, Output, GateUp, Down }
 
-/// <summary>One of the seven projections of a layer and its rows in the fused matrix.</summary>
+/// <summary>A projection of a layer and its rows in the fused matrix.</summary>
 /// <param name="Module">Its name in a checkpoint and in an adapter's <c>target_modules</c>.</param>
-/// <param name="Block">The block of the layer it belongs to, <c>self_attn</c> or <c>mlp</c>.</param>
+/// <param name="Block">The path of its block within the layer, such as <c>self_attn</c> or <c>mlp</c>.</param>
 /// <param name="Start">Its first row in the fused matrix.</param>
-public sealed record Projection(string Module, string Block, FusedProjection Fused, int Start, int Outputs, int Inputs)
+public sealed record Projection(string Module, string Block, int Start, int Outputs, int Inputs)
 {
     public static IReadOnlyList<string> Modules => LoraTargets.Modules;
 
@@ -22,18 +22,7 @@ public sealed record Projection(string Module, string Block, FusedProjection Fus
 
     public bool IsNamed(int layer, string target) => Means(target, NameIn(layer));
 
-    public static IReadOnlyList<Projection> All(DecoderConfig config)
-    {
-        int hidden = config.HiddenSize, inner = config.IntermediateSize, q = config.Heads.QueryWidth, kv = config.Heads.KeyValueWidth;
-        return
-        [
-            new("q_proj", "self_attn", FusedProjection.Qkv, 0, q, hidden),
-            new("k_proj", "self_attn", FusedProjection.Qkv, q, kv, hidden),
-            new("v_proj", "self_attn", FusedProjection.Qkv, q + kv, kv, hidden),
-            new("o_proj", "self_attn", FusedProjection.Output, 0, hidden, q),
-            new("gate_proj", "mlp", FusedProjection.GateUp, 0, inner, hidden),
-            new("up_proj", "mlp", FusedProjection.GateUp, inner, inner, hidden),
-            new("down_proj", "mlp", FusedProjection.Down, 0, hidden, inner),
-        ];
-    }
+    /// <summary>The projections of a layer that an adapter can stand beside. They are the same in every layer.</summary>
+    public static IReadOnlyList<Projection> All(DecoderConfig config) =>
+        [.. new Layer(config, 0).Linears.Where(linear => linear.IsAdaptable).SelectMany(linear => linear.Parts)];
 }

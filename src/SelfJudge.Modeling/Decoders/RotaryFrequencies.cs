@@ -1,16 +1,32 @@
+using SelfJudge.Modeling.Kernels;
+
 namespace SelfJudge.Modeling.Decoders;
 
 /// <summary>Rotary frequencies θ^(−2i/d), i in 0..d/2, after the scaling that a checkpoint names.</summary>
 public static class RotaryFrequencies
 {
-    public static double[] Compute(DecoderConfig config)
+    /// <summary>Those of the layers without frequencies of their own.</summary>
+    /// <param name="isLong">Whether they are for sequences beyond the model's positions, which LongRoPE rotates differently.</param>
+    public static double[] Compute(DecoderConfig config, bool isLong = false)
     {
-        var half = config.HeadDim / 2;
-        var frequencies = new double[half];
-        for (var i = 0; i < half; i++)
-            frequencies[i] = Scale(Math.Pow(config.RopeTheta, -2.0 * i / config.HeadDim), config.RopeScaling);
-        return frequencies;
+        var frequencies = Plain(config, config.RopeTheta);
+        return config.RopeScaling is { ShortFactors: { } near, LongFactors: { } far }
+            ? [.. frequencies.Zip(isLong ? far : near, (frequency, factor) => frequency / factor)]
+            : Array.ConvertAll(frequencies, frequency => Scale(frequency, config.RopeScaling));
     }
+
+    /// <summary>The table of each layer; null for one that does not rotate.</summary>
+    internal static RotaryTable?[] Tables(DecoderConfig config, int positions)
+    {
+        var global = new RotaryTable(Compute(config, positions > config.MaxPositionEmbeddings), positions, config.RopeScaling?.Magnitude
+            ?? 1);
+        var local = config.LocalRopeTheta is { } theta ? new RotaryTable(Plain(config, theta), positions) : global;
+        return [.. Enumerable.Range(0, config.NumHiddenLayers).Select(layer =>
+            config.RotatedLayers?[layer] == false ? null : config.HeadsOf(layer).Window is null ? global : local)];
+    }
+
+    private static double[] Plain(DecoderConfig config, double theta) =>
+        [.. Enumerable.Range(0, config.RotaryDim / 2).Select(i => Math.Pow(theta, -2.0 * i / config.RotaryDim))];
 
     // Type llama3: wavelengths far beyond the original context are stretched by the factor, short ones are left alone,
     // those between are interpolated (the formula of the Llama 3.1 reference code).

@@ -22,43 +22,49 @@ public sealed class Tape(PackedBatch batch, bool checkpointing = false)
 /// <summary>The activations of one layer that its gradient needs.</summary>
 internal sealed class LayerTape
 {
+    /// <summary>For each block the residual stream [T, D] that enters it, and what it has kept.</summary>
+    public List<(Tensor Input, BlockTape Kept)> Sublayers { get; } = [];
+
     /// <summary>[T, D] The residual stream that enters the layer.</summary>
-    public required Tensor Input { get; init; }
+    public Tensor Input => Sublayers[0].Input;
 
-    /// <summary>[T, D] Its norm, which the q, k and v projections see.</summary>
-    public required Tensor Normed { get; init; }
+    /// <summary>All its other tensors.</summary>
+    public IEnumerable<Tensor> Made => [.. Sublayers.Skip(1).Select(s => s.Input), .. Sublayers.SelectMany(s => s.Kept.Made)];
 
-    /// <summary>[T, (Heads + KeyValueHeads)·HeadDim] Queries and keys before their norms; null where they have none, or no gradient is
-    /// asked for.</summary>
-    public required Tensor? Unnormed { get; init; }
+    public BlockTape Add(Tensor input, bool skipsResult)
+    {
+        Sublayers.Add((input, new BlockTape { SkipsResult = skipsResult }));
+        return Sublayers[^1].Kept;
+    }
+}
 
-    /// <summary>[T, RowWidth] Queries and keys rotated, values.</summary>
-    public required Tensor Qkv { get; init; }
+/// <summary>The activations of one block, under names of its own.</summary>
+internal sealed class BlockTape
+{
+    private readonly Dictionary<string, Tensor> _tensors = [];
 
-    /// <summary>[T, Heads·HeadDim]</summary>
-    public required Tensor Attended { get; init; }
+    /// <summary>Whether only the activations are wanted, and nobody reads the block's result.</summary>
+    public bool SkipsResult { get; init; }
 
-    /// <summary>[T, Heads]; null where no gradient can be taken.</summary>
-    public required Tensor? LogSumExp { get; init; }
+    /// <summary>x·Aᵀ [T, rank] of each adapted projection.</summary>
+    public Dictionary<LoraPart, Tensor> Down { get; } = [];
 
-    /// <summary>[T, D] The residual stream after attention.</summary>
-    public required Tensor Middle { get; init; }
+    /// <summary>The tapes of the blocks within it.</summary>
+    public List<BlockTape> Parts { get; } = [];
 
-    /// <summary>[T, D] Its norm, which the gate and up projections see.</summary>
-    public required Tensor MiddleNormed { get; init; }
+    public IEnumerable<Tensor> Made => [.. _tensors.Values, .. Down.Values, .. Parts.SelectMany(part => part.Made)];
 
-    /// <summary>[T, 2·Inner]</summary>
-    public required Tensor GateUp { get; init; }
+    public Tensor this[string name] => _tensors[name];
 
-    /// <summary>[T, Inner]</summary>
-    public required Tensor Activated { get; init; }
+    public BlockTape Keep(string name, Tensor tensor)
+    {
+        _tensors.Add(name, tensor);
+        return this;
+    }
 
-    /// <summary>x·Aᵀ [T, rank] of each adapted projection; null where no gradient is asked for.</summary>
-    public required Dictionary<LoraPart, Tensor>? Down { get; init; }
-
-    public IEnumerable<Tensor> Made =>
-    [
-        Normed, Qkv, Attended, Middle, MiddleNormed, GateUp, Activated,
-        .. new[] { Unnormed, LogSumExp }.OfType<Tensor>(), .. Down?.Values.AsEnumerable() ?? [],
-    ];
+    public BlockTape AddPart()
+    {
+        Parts.Add(new BlockTape());
+        return Parts[^1];
+    }
 }

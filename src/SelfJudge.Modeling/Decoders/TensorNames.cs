@@ -13,13 +13,7 @@ internal static class TensorNames
     /// <summary>The scalar head of an adapter for sequence classification.</summary>
     public const string AdapterScore = "base_model.model.score.weight";
 
-    public static string InputNorm(int layer) => $"{Layer(layer)}.input_layernorm.weight";
-
-    public static string PostAttentionNorm(int layer) => $"{Layer(layer)}.post_attention_layernorm.weight";
-
-    public static string QueryNorm(int layer) => $"{Layer(layer)}.self_attn.q_norm.weight";
-
-    public static string KeyNorm(int layer) => $"{Layer(layer)}.self_attn.k_norm.weight";
+    public static string Norm(int layer, string path) => $"{Layer(layer)}.{path}.weight";
 
     /// <summary>A projection's module; its matrix is the <c>weight</c> of it.</summary>
     public static string Module(int layer, Projection projection) => $"{Layer(layer)}.{projection.Block}.{projection.Module}";

@@ -1,5 +1,4 @@
 using SelfJudge.Modeling.Decoders;
-using SelfJudge.Modeling.Kernels;
 using SelfJudge.Modeling.Learning;
 using SelfJudge.Modeling.Sampling;
 using SelfJudge.Modeling.Tensors;
@@ -95,13 +94,23 @@ internal sealed class BatchRunner(ModelHostOptions options, HostDevice device, M
     /// <summary>log π(response | prompt) of each sequence, in nats.</summary>
     public double[] LogProbs(DecoderModel model, IReadOnlyList<ResponseSequence> sequences)
     {
-        var lengths = sequences.Select(s => s.Prompt.Length + s.Response.Length).ToArray();
-        if (lengths.DefaultIfEmpty().Max() is var longest && longest > model.Config.MaxPositionEmbeddings)
-        {
-            var rotary = new RotaryTable(RotaryFrequencies.Compute(model.Config), longest);
-            model = new DecoderModel(model.Weights, model.Adapter, model.Kernels, rotary);
-        }
         var result = new double[sequences.Count];
+        // Sequences beyond the model's positions need a longer table, which with LongRoPE has other frequencies too.
+        foreach (var alike in sequences.Index().GroupBy(s => LengthOf(s.Item) > model.Config.MaxPositionEmbeddings))
+        {
+            var reader = alike.Key ? new DecoderModel(model.Weights, model.Adapter, model.Kernels, alike.Max(s => LengthOf(s.Item)))
+                : model;
+            foreach (var ((i, _), sum) in alike.Zip(Sums(reader, [.. alike.Select(s => s.Item)])))
+                result[i] = sum;
+        }
+        return result;
+    }
+
+    private static int LengthOf(ResponseSequence sequence) => sequence.Prompt.Length + sequence.Response.Length;
+
+    private double[] Sums(DecoderModel model, List<ResponseSequence> sequences)
+    {
+        var (lengths, result) = (sequences.ConvertAll(LengthOf), new double[sequences.Count]);
         var shares = WorkShares.Balance(lengths, Workers.Count);
         Workers.Run(worker =>
         {

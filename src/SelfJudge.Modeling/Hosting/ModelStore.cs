@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using SelfJudge.Modeling.Checkpoints;
 using SelfJudge.Modeling.Decoders;
-using SelfJudge.Modeling.Kernels;
 using SelfJudge.Modeling.Learning;
 using SelfJudge.Modeling.Native;
 using SelfJudge.Modeling.Sampling;
@@ -230,8 +229,7 @@ internal sealed class ModelStore(ModelHostOptions options, HostDevice device, Ti
         IDialogueTemplate dialogue, ScalarHead head = ScalarHead.None)
     {
         var config = weights.Weights.Config;
-        var rotary = new RotaryTable(RotaryFrequencies.Compute(config), config.MaxPositionEmbeddings);
-        var model = new DecoderModel(weights.Weights, adapter, device.Kernels, rotary);
+        var model = new DecoderModel(weights.Weights, adapter, device.Kernels);
         var encoder = new PromptEncoder(tokenizer, dialogue, config.MaxPositionEmbeddings);
         return new HostedModel(id, weights, adapter, model, encoder, device.Workers, options.MaxForwardTokens, _cacheBudget)
         {

@@ -15,6 +15,9 @@ public readonly record struct HeadLayout(int Heads, int KeyValueHeads, int HeadD
     public int HeadsPerGroup => Heads / KeyValueHeads;
     public float Scale => 1f / MathF.Sqrt(HeadDim);
 
+    /// <summary>A scaled score s becomes cap·tanh(s/cap); null leaves it as it is.</summary>
+    public float? ScoreCap { get; init; }
+
     /// <summary>The first position that the token at a position attends to.</summary>
     public int FirstSeen(int position) => Window is { } window && position >= window ? position - window + 1 : 0;
 }
@@ -86,7 +89,7 @@ public interface IKernels
             Tensor? dKeyWeight);
 
     /// <summary>Rotates the query and key heads of every row in place by its position (rotary embedding, the half-split form of Hugging
-    /// Face checkpoints); <paramref name="inverse"/> rotates back, which is the gradient.</summary>
+    /// Face checkpoints), as far as the table reaches; <paramref name="inverse"/> rotates back, which is the gradient.</summary>
     void Rotate(Tensor qkv, HeadLayout heads, int[] positions, RotaryTable table, bool inverse = false);
 
     /// <summary>
@@ -119,6 +122,12 @@ public interface IKernels
     /// <summary>The gradient of <see cref="SwiGlu"/> with respect to its rows.</summary>
     Tensor SwiGluBackward(Tensor dOut, Tensor gateUp);
 
+    /// <summary>gelu(gate)·up for rows [gate | up], with GELU in its approximation by tanh.</summary>
+    Tensor GeGlu(Tensor gateUp);
+
+    /// <summary>The gradient of <see cref="GeGlu"/> with respect to its rows.</summary>
+    Tensor GeGluBackward(Tensor dOut, Tensor gateUp);
+
     /// <summary>log softmax(logits)[row, targets[row]] of every row.</summary>
     float[] TargetLogProbs(Tensor logits, int[] targets);
 
@@ -131,6 +140,12 @@ public interface IKernels
 
     /// <summary>One AdamW update (decoupled weight decay, bias correction by step, which counts from 1) of flat buffers.</summary>
     void AdamW(Tensor weights, Tensor gradient, Tensor mean, Tensor variance, AdamWStep step);
+}
+
+/// <summary>GELU by tanh is g·sigmoid(A·g + B·g³).</summary>
+internal static class Gelu
+{
+    public const float A = 1.5957691216f, B = A * 0.044715f; // A = 2·√(2/π)
 }
 
 /// <summary>The numbers of one AdamW update.</summary>

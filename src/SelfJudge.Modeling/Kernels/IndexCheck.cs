@@ -50,7 +50,7 @@ public static class IndexCheck
     public static void Rotation(Tensor qkv, HeadLayout heads, int[] positions, RotaryTable table)
     {
         Same(qkv.size(1), heads.RowWidth, "columns of queries, keys and values");
-        Same(2L * table.Half, heads.HeadDim, "elements that the rotary table turns");
+        Same(Math.Max(2L * table.Half, heads.HeadDim), heads.HeadDim, "elements that the rotary table turns");
         Same(positions.Length, qkv.size(0), "positions");
         Rows(positions, table.Positions, "position");
     }

@@ -1,9 +1,9 @@
 namespace SelfJudge.Modeling.Kernels;
 
-/// <summary>cos and sin of position·frequency, [positions, head dim / 2] each, row by row.</summary>
+/// <summary>cos and sin of position·frequency, times a magnitude: [positions, frequencies] each, row by row.</summary>
 public sealed class RotaryTable
 {
-    public RotaryTable(double[] frequencies, int positions)
+    public RotaryTable(double[] frequencies, int positions, double magnitude = 1)
     {
         Half = frequencies.Length;
         Positions = positions;
@@ -17,8 +17,8 @@ public sealed class RotaryTable
             for (var i = 0; i < Half; i++)
             {
                 var (sin, cos) = Math.SinCos(p * frequencies[i]);
-                Cos[p * Half + i] = (float)cos;
-                Sin[p * Half + i] = (float)sin;
+                Cos[p * Half + i] = (float)(magnitude * cos);
+                Sin[p * Half + i] = (float)(magnitude * sin);
             }
     }
 

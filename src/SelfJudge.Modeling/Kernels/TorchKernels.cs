@@ -110,7 +110,7 @@ public sealed class TorchKernels : IKernels
         Tensor a = x.narrow(2, 0, half), b = x.narrow(2, half, half);
         var turned = Ops.Concatenate(2, Ops.Subtract(Ops.Multiply(a, c), Ops.Multiply(b, s)),
             Ops.Add(Ops.Multiply(b, c), Ops.Multiply(a, s)));
-        Ops.CopyInto(x, turned);
+        Ops.CopyInto(x.narrow(2, 0, 2L * half), turned);
     }
 
     public (Tensor Out, Tensor LogSumExp) Attend(
@@ -148,6 +148,8 @@ public sealed class TorchKernels : IKernels
         var keys = Ops.Rows(cache.Keys, seen).view(-1, count, kv * dim, Tokens).transpose(1, 2).reshape(-1, kv, dim, longest);
         var values = Ops.Rows(cache.Values, seen).view(-1, count, kv, Tokens * dim).transpose(1, 2).reshape(-1, kv, longest, dim);
         var scores = Ops.Affine(Ops.BatchedMatMul(q.reshape(-1, kv, group, dim), keys), heads.Scale, 0);
+        if (heads.ScoreCap is { } cap)
+            scores = Ops.SoftCap(scores, cap);
         var later = Ops.AtLeast(longest, Ops.Affine(placeIndex, 1, 1)).view(-1, 1, 1, longest);
         scores = Ops.Mask(scores, later);
         if (heads.Window < longest)
@@ -180,6 +182,16 @@ public sealed class TorchKernels : IKernels
     }
 
     public Tensor SwiGluBackward(Tensor dOut, Tensor gateUp) => Ops.Gradients(leaves => SwiGlu(leaves[0]), dOut, gateUp)[0];
+
+    public Tensor GeGlu(Tensor gateUp)
+    {
+        var width = gateUp.size(1) / 2;
+        var g = gateUp.narrow(1, 0, width);
+        var sigmoid = Ops.Sigmoid(Ops.Multiply(g, Ops.Affine(Ops.Multiply(g, g), Gelu.B, Gelu.A)));
+        return Ops.Multiply(Ops.Multiply(g, sigmoid), gateUp.narrow(1, width, width));
+    }
+
+    public Tensor GeGluBackward(Tensor dOut, Tensor gateUp) => Ops.Gradients(leaves => GeGlu(leaves[0]), dOut, gateUp)[0];
 
     public float[] TargetLogProbs(Tensor logits, int[] targets)
     {
@@ -270,7 +282,8 @@ public sealed class TorchKernels : IKernels
         var (q, k, v) = Split(Ops.Rows(qkv, Ops.FromArray(padding, qkv.device)), heads);
         Tensor Padded(Tensor x, int repeat) => x.view(sequences, longest, -1, heads.HeadDim).transpose(1, 2).repeat_interleave(repeat, 1);
         var (queries, keys, values) = (Padded(q, 1), Padded(k, heads.HeadsPerGroup), Padded(v, heads.HeadsPerGroup));
-        var attended = heads.Window is { } window && window < longest ? Ops.WindowAttention(queries, keys, values, window)
+        var attended = heads.ScoreCap is { } cap ? Ops.CappedAttention(queries, keys, values, heads.Window ?? longest, heads.Scale, cap)
+            : heads.Window is { } window && window < longest ? Ops.WindowAttention(queries, keys, values, window)
             : Ops.CausalAttention(queries, keys, values);
         return Ops.Rows(attended.transpose(1, 2).reshape(sequences * longest, heads.QueryWidth), Ops.FromArray(packing, qkv.device));
     }

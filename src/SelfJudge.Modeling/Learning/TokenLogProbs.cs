@@ -43,7 +43,10 @@ public static class TokenLogProbs
             var index = Ops.FromArray(rows[start..end], hidden.device);
             var selected = Ops.Rows(hidden, index);
             model.LogitsInto(logits, selected);
+            var slope = model.LogitsSlope(logits);
             model.Kernels.TargetLogProbsBackward(logits, targets[start..end], coefficients[start..end]).CopyTo(result, start);
+            if (slope is not null)
+                Ops.MultiplyInto(logits, slope);
             Ops.AddRowsInto(dHidden, index, model.LogitsBackward(logits));
             if (@base is not null)
                 model.Kernels.AddWeightGradient(@base.Head.Weight, logits, selected);

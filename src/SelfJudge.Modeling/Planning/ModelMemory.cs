@@ -7,8 +7,7 @@ namespace SelfJudge.Modeling.Planning;
 
 /// <summary>
 /// Bytes that a model of a given shape takes, by what <see cref="DecoderModel"/>, <see cref="Tape"/> and
-/// <see cref="KvCache"/> keep. Activations are float32. With T tokens, D the hidden size, I the inner size, Q and R the
-/// widths of a query row and of a fused query, key and value row, H heads, L layers, V words.
+/// <see cref="KvCache"/> keep. Activations are float32. D is the hidden size, and L the number of layers.
 /// </summary>
 public static class ModelMemory
 {
@@ -19,30 +18,26 @@ public static class ModelMemory
     public static long Parameters(DecoderConfig config) => ParameterLayout.Of(config).Size;
 
     /// <summary>Elements of an adapter's matrices: rank · (inputs + outputs) of every adapted projection.</summary>
-    public static long Parameters(DecoderConfig config, LoraConfig lora) => ParameterLayout.Of(config, lora).Size;
+    public static long Parameters(DecoderConfig config, LoraConfig lora) => ParameterLayout.Of(config, lora.For(config)).Size;
 
-    /// <summary>
-    /// Floats that one layer leaves on the tape per token: 4·D + R + Q + H + 3·I, the adapter's rank for every projection that it
-    /// adapts, and queries and keys once more where they are normed.
-    /// </summary>
-    public static long TapeFloats(DecoderConfig config, LoraConfig? lora) =>
-        LayerFloats(config, lora) + config.HiddenSize + Unnormed(config);
+    /// <summary>Floats that the largest layer leaves on the tape per token, with the adapter's rank for every adapted projection.</summary>
+    public static long TapeFloats(DecoderConfig config, LoraConfig? lora) => LayerFloats(config, lora, block => block.KeptFloats);
 
     /// <summary>Bytes at the peak of one forward and backward pass over <paramref name="tokens"/> packed tokens.</summary>
     /// <param name="checkpointing">Only the input of each layer is kept, D per token; one layer at a time is computed anew.</param>
     public static long Training(DecoderConfig config, LoraConfig? lora, long tokens, bool checkpointing)
     {
         long hidden = config.HiddenSize, layers = config.NumHiddenLayers;
-        var kept = checkpointing ? layers * hidden + LayerFloats(config, lora) + Unnormed(config) : layers * TapeFloats(config, lora);
-        // The last layer's output, its norm, and the gradients of both; then what the gradient of one layer takes, in its larger half.
-        var passing = 4 * hidden + hidden + Math.Max(3L * config.IntermediateSize, config.Heads.QueryWidth + config.Heads.RowWidth);
+        var kept = checkpointing ? (layers - 1) * hidden + TapeFloats(config, lora) : layers * TapeFloats(config, lora);
+        // The last layer's output, its norm, and the gradients of both; then what the gradient of one layer takes, in its largest block.
+        var passing = 4 * hidden + hidden + Layer.All(config).SelectMany(layer => layer.Blocks).Max(block => block.BackwardFloats);
         return FloatBytes * tokens * (kept + passing) + Logits(config, tokens);
     }
 
     /// <summary>Bytes at the peak of a forward pass that keeps no tape: one layer's activations, what entered it and what it
     /// gives.</summary>
     public static long Forward(DecoderConfig config, LoraConfig? lora, long tokens) =>
-        FloatBytes * tokens * (3L * config.HiddenSize + LayerFloats(config, lora)) + Logits(config, tokens);
+        FloatBytes * tokens * (2L * config.HiddenSize + LayerFloats(config, lora, block => block.ForwardFloats)) + Logits(config, tokens);
 
     /// <summary>Bytes of keys and values: 2 · L · (key and value width) per token of every slot.</summary>
     public static long KeyValueCache(DecoderConfig config, long slots, long capacity) => KvCache.BytesOf(config, slots, capacity);
@@ -60,11 +55,10 @@ public static class ModelMemory
             var rank = lora!.RankOf(i, p);
             return PackedMatrix.BytesOf(p.Inputs, rank) + PackedMatrix.BytesOf(rank, p.Outputs);
         }
-        var layers = Enumerable.Range(0, config.NumHiddenLayers);
-        var projections = Projection.All(config);
-        var layer = projections.GroupBy(p => p.Fused).Sum(f => PackedMatrix.BytesOf(f.First().Inputs, f.Sum(p => p.Outputs), isNarrow));
-        return config.NumHiddenLayers * layer + PackedMatrix.BytesOf(config.HiddenSize, config.VocabSize, isNarrow)
-            + (lora is null ? 0 : layers.Sum(i => projections.Where(p => lora.Targets(i, p)).Sum(p => Adapted(i, p))));
+        lora = lora?.For(config);
+        return PackedMatrix.BytesOf(config.HiddenSize, config.VocabSize, isNarrow) + Layer.All(config).SelectMany(layer => layer.Linears)
+            .Sum(linear => PackedMatrix.BytesOf(linear.Inputs, linear.Outputs, isNarrow) + Targets(linear, lora).Sum(p =>
+                Adapted(linear.Layer, p)));
     }
 
     /// <summary>Bytes of keys and values that the samples of one prompt take when all of them reach their limit.</summary>
@@ -74,17 +68,19 @@ public static class ModelMemory
         return KeyValueCache(config, shared + (long)samples * own, CachedLayer.BlockTokens);
     }
 
-    private static long Unnormed(DecoderConfig config) =>
-        config.Architecture.NormsQueriesAndKeys ? config.Heads.QueryWidth + config.Heads.KeyValueWidth : 0;
+    // What the largest layer has per token on its way to its output, its input included.
+    private static long LayerFloats(DecoderConfig config, LoraConfig? lora, Func<Block, long> floatsOf)
+    {
+        lora = lora?.For(config);
+        return Layer.All(config).Max(layer => layer.StreamFloats + layer.Blocks.Sum(floatsOf)
+            + layer.Linears.Sum(linear => Targets(linear, lora).Sum(p => (long)lora!.RankOf(linear.Layer, p))));
+    }
 
-    // What one layer makes per token on its way to its output.
-    private static long LayerFloats(DecoderConfig config, LoraConfig? lora) =>
-        3L * config.HiddenSize + config.Heads.RowWidth + config.Heads.QueryWidth + config.Heads.Heads + 3L * config.IntermediateSize
-        + (lora is null ? 0 : Enumerable.Range(0, config.NumHiddenLayers)
-            .Max(i => Projection.All(config).Where(p => lora.Targets(i, p)).Sum(p => (long)lora.RankOf(i, p))));
+    private static IEnumerable<Projection> Targets(Linear linear, LoraConfig? lora) =>
+        lora is null || !linear.IsAdaptable ? [] : linear.Parts.Where(p => lora.Targets(linear.Layer, p));
 
-    // A block of logits, the hidden states that it is of, and their gradient.
+    // A block of logits, the hidden states that it is of, and their gradient. The slope of a cap takes three more blocks.
     private static long Logits(DecoderConfig config, long tokens) =>
         FloatBytes * Math.Min(tokens, Math.Max(1, TokenLogProbs.BlockElements / config.VocabSize))
-            * (config.VocabSize + 2L * config.HiddenSize);
+            * ((config.LogitCap is null ? 1L : 4L) * config.VocabSize + 2L * config.HiddenSize);
 }

@@ -159,6 +159,32 @@ public static partial class Ops
         return nn.functional.silu(x);
     }
 
+    public static Tensor Sigmoid(Tensor x)
+    {
+        RequireScope();
+        return x.sigmoid();
+    }
+
+    /// <summary>cap·tanh(x/cap), elementwise.</summary>
+    public static Tensor SoftCap(Tensor x, float cap) => Affine(Affine(x, 1.0 / cap, 0).tanh(), cap, 0);
+
+    /// <summary>The same in place.</summary>
+    public static void SoftCapInto(Tensor x, float cap)
+    {
+        ScaleInto(x, 1 / cap);
+        ScaleInto(x.tanh_(), cap);
+    }
+
+    /// <summary>target ← target·factors, elementwise and broadcast.</summary>
+    public static void MultiplyInto(Tensor target, Tensor factors)
+    {
+        RequireScope();
+        target.mul_(factors);
+    }
+
+    /// <summary>The dot product of each row of a with that of b.</summary>
+    public static Tensor RowDots(Tensor a, Tensor b) => Multiply(a, b).sum([-1]);
+
     public static Tensor Softmax(Tensor x)
     {
         RequireScope();
@@ -192,6 +218,14 @@ public static partial class Ops
         var time = q.size(2);
         var mask = ones(time, time, ScalarType.Bool, q.device).tril().triu(1 - window);
         return nn.functional.scaled_dot_product_attention(q, k, v, mask, 0, false);
+    }
+
+    /// <summary>The same with capped scores, which LibTorch's fused attention cannot do.</summary>
+    public static Tensor CappedAttention(Tensor q, Tensor k, Tensor v, int window, float scale, float cap)
+    {
+        var scores = SoftCap(Affine(BatchedMatMul(q, k.transpose(-1, -2)), scale, 0), cap);
+        var seen = ones(q.size(2), q.size(2), ScalarType.Bool, q.device).tril().triu(1 - window);
+        return BatchedMatMul(Softmax(Mask(scores, seen.logical_not())), v);
     }
 
     /// <summary>Tensors side by side along a dimension.</summary>

@@ -90,6 +90,10 @@ internal sealed class ScarceKernels : IKernels
     public void CopyKeysValues(Tensor qkv, HeadLayout heads, int[] rows, Tensor target, int[] places) =>
         Kernels.CopyKeysValues(qkv, heads, rows, target, places);
 
+    public Tensor GeGlu(Tensor gateUp) => Kernels.GeGlu(gateUp);
+
+    public Tensor GeGluBackward(Tensor dOut, Tensor gateUp) => Kernels.GeGluBackward(dOut, gateUp);
+
     public Tensor SwiGlu(Tensor gateUp) => Kernels.SwiGlu(gateUp);
 
     public Tensor SwiGluBackward(Tensor dOut, Tensor gateUp) => Kernels.SwiGluBackward(dOut, gateUp);

@@ -197,8 +197,8 @@ public sealed partial class KernelTests : IDisposable
             Refused("token 300000 is not", () => kernels.EmbedBackward([0, 300000], rows, embedding));
             Refused("position 8 is not among the 8", () => kernels.Rotate(qkv, layout, [0, 1, 8], table));
             Refused("positions: 2, where 3 are needed", () => kernels.Rotate(qkv, layout, [0, 1], table));
-            Refused("the rotary table turns: 6, where 8", () =>
-                kernels.Rotate(Random(6, 3, 64), new HeadLayout(4, 2, 8), [0, 1, 2], table));
+            Refused("the rotary table turns: 6, where 4", () =>
+                kernels.Rotate(Random(6, 3, 32), new HeadLayout(4, 2, 4), [0, 1, 2], table));
             Refused("do not end where the 3 rows do", () => kernels.Attend(qkv, layout, [0, 4]));
             Refused("a sequence would have -1 tokens", () => kernels.Attend(qkv, layout, [0, 4, 3]));
             Refused("columns of queries, keys and values: 48, where 64", () => kernels.Attend(qkv, new HeadLayout(4, 2, 8), [0, 3]));

@@ -23,12 +23,13 @@ internal static unsafe partial class Attention
             int known = shared?[s] ?? 0, begin = offsets[s] - known, n = offsets[s + 1] - begin;
             path = [.. path.AsSpan(0, known), .. Enumerable.Range(offsets[s], n - known)];
             var columns = Simd.RoundUp(n, Blocks.Columns);
-            var scratch = Scratch.Open(2L * dim * columns + 3L * n * padded + Blocks.Rows * (2L * columns + 3L * padded));
+            var scratch = Scratch.Open(2L * dim * columns + 3L * n * padded + Blocks.Rows * (2L * columns + 3L * padded) + columns);
             float* keysT = scratch.Take((long)dim * columns), valuesT = scratch.Take((long)dim * columns);
             float* keys = scratch.Take((long)n * padded), dKeys = scratch.Take((long)n * padded), dValues = scratch.Take((long)n * padded);
             float* p = scratch.Take(Blocks.Rows * columns), dP = scratch.Take(Blocks.Rows * columns);
             float* queries = scratch.Take(Blocks.Rows * padded), dOuts = scratch.Take(Blocks.Rows * padded),
                 dQueries = scratch.Take(Blocks.Rows * padded);
+            var tanh = scratch.Take(columns);
             for (var group = 0; group < heads.KeyValueHeads; group++)
             {
                 var keyColumn = heads.QueryWidth + group * dim;
@@ -63,8 +64,11 @@ internal static unsafe partial class Attention
                             }
                             var lse = logSumExp[(long)(begin + row + r) * heads.Heads + head];
                             var delta = Simd.Dot(dOut + headOut + r * heads.QueryWidth, @out + headOut + r * heads.QueryWidth, dim);
-                            ScoreGradient(p + r * columns, dP + r * columns, heads.FirstSeen(row + r) - from, row + r + 1 - from, visible,
-                                heads.Scale, lse, delta);
+                            int first = heads.FirstSeen(row + r) - from, own = row + r + 1 - from;
+                            Cap(p + r * columns, first, own, heads, tanh);
+                            ScoreGradient(p + r * columns, dP + r * columns, first, own, visible, heads.Scale, lse, delta);
+                            for (var j = first; heads.ScoreCap is not null && j < own; j++)
+                                dP[r * columns + j] *= 1 - tanh[j] * tanh[j];
                         }
                         Blocks.CopyPadded(q, width, rows, dim, queries, padded);
                         Blocks.CopyPadded(dOut + headOut, heads.QueryWidth, rows, dim, dOuts, padded);

@@ -1,3 +1,4 @@
+using System.Numerics.Tensors;
 using System.Runtime.CompilerServices;
 using System.Runtime.Intrinsics;
 using SelfJudge.Preferences.Numerics;
@@ -133,6 +134,7 @@ internal static unsafe partial class Attention
         for (var r = 0; r < rows; r++)
         {
             var own = position + r;
+            Cap(scores + r * columns, heads.FirstSeen(own) - from, own + 1 - from, heads);
             (max[r], sum[r]) = Softmax(scores + r * columns, heads.FirstSeen(own) - from, own + 1 - from, visible, heads.Scale);
         }
         (Vector128<float>.One / Vector128.Load(sum)).Store(inverse);
@@ -178,6 +180,19 @@ internal static unsafe partial class Attention
         }
         Simd.Clear(scores, n, Simd.RoundUp(visible, Blocks.Columns));
         return (max, Vector512.Sum(total));
+    }
+
+    /// <summary>Caps the unscaled scores from first up to own in place, if the heads have a cap.</summary>
+    /// <param name="tanh">Takes the hyperbolic tangents, where a gradient needs them.</param>
+    internal static void Cap(float* scores, int first, int own, HeadLayout heads, float* tanh = null)
+    {
+        if (heads.ScoreCap is not { } cap)
+            return;
+        var seen = new Span<float>(scores + first, own - first);
+        var tangents = tanh == null ? seen : new Span<float>(tanh + first, own - first);
+        TensorPrimitives.Multiply(seen, heads.Scale / cap, tangents);
+        TensorPrimitives.Tanh(tangents, tangents);
+        TensorPrimitives.Multiply(tangents, cap / heads.Scale, seen);
     }
 
     // Scores of keys before the row's window become −∞, and those of later keys up to the end of the vector in which the row's own keys

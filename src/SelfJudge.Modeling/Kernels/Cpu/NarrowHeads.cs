@@ -16,7 +16,7 @@ internal static unsafe class NarrowHeads
 
     private const int Dim = 8, Half = Dim / 2;
 
-    public static bool Fit(HeadLayout heads) => heads is { HeadDim: Dim, Window: null };
+    public static bool Fit(HeadLayout heads) => heads is { HeadDim: Dim, Window: null, ScoreCap: null };
 
     /// <summary>Rows that follow each other, the first at a position of its sequence.</summary>
     /// <param name="keys">[8, columns] Of all tokens up to the last row's, and zeros up to a whole vector; the values likewise.</param>

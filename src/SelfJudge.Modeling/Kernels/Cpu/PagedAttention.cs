@@ -81,7 +81,10 @@ internal readonly unsafe struct PagedAttention(HeadLayout heads, float* keys, fl
                     Math.Min(Tokens, Simd.RoundUp(end - t, Simd.Lanes)), scores + (long)group * perGroup * stride + t, stride,
                     t + Tokens < end ? keys + Offset(t / Tokens + 1, group) : Value(origin, group));
         for (var head = 0; head < heads.Heads; head++)
+        {
+            Attention.Cap(scores + (long)head * stride, first, end, heads);
             inverse[head] = 1f / Attention.Softmax(scores + (long)head * stride + first, 0, end - first, end - first, heads.Scale).Sum;
+        }
         var wide = Simd.RoundDown(dim, Simd.Lanes);
         for (int t = first, next; t < end && wide > 0; t = next)
         {

@@ -1,0 +1,58 @@
+using static TorchSharp.torch;
+
+namespace SelfJudge.Modeling.Decoders;
+
+/// <summary>A layer of a decoder: the blocks that its family and configuration give it, in order.</summary>
+internal sealed class Layer
+{
+    private readonly Sublayer[] _sublayers;
+
+    public Layer(DecoderConfig config, int index)
+    {
+        string? Norm(string? name) => name is null ? null : TensorNames.Norm(index, name);
+        var norms = config.Architecture.Norms;
+        Block feedForward = config.Experts is { } experts && !experts.DenseLayers.Contains(index) ? new ExpertMixture(config, index)
+            : new GatedMlp(config, index, "mlp", config.IntermediateSize, MlpNames.Usual);
+        _sublayers =
+        [
+            new(config, Norm(norms.BeforeAttention), new SelfAttention(config, index), Norm(norms.AfterAttention)),
+            new(config, Norm(norms.BeforeMlp), feedForward, Norm(norms.AfterMlp)),
+        ];
+    }
+
+    public IEnumerable<Block> Blocks => _sublayers.Select(sublayer => sublayer.Block);
+
+    public IEnumerable<Linear> Linears => Blocks.SelectMany(block => block.Linears);
+
+    public IEnumerable<DeclaredParameter> Parameters => _sublayers.SelectMany(sublayer => sublayer.Parameters);
+
+    /// <summary>Floats per token that it has outside of its blocks, its input among them.</summary>
+    public long StreamFloats => _sublayers.Sum(sublayer => sublayer.StreamFloats);
+
+    public static IReadOnlyList<Layer> All(DecoderConfig config) =>
+        [.. Enumerable.Range(0, config.NumHiddenLayers).Select(index => new Layer(config, index))];
+
+    /// <param name="kept">Takes what <see cref="Backward"/> needs; null where no gradient will be taken.</param>
+    public Tensor Forward(LayerPass pass, Tensor x, LayerTape? kept)
+    {
+        foreach (var sublayer in _sublayers)
+            x = sublayer.Forward(pass, x, kept?.Add(x, skipsResult: false));
+        return x;
+    }
+
+    /// <summary>What <see cref="Forward"/> would have kept: the same operations on the same numbers, hence the same bits.</summary>
+    public LayerTape Recompute(LayerPass pass, Tensor x)
+    {
+        var kept = new LayerTape();
+        foreach (var sublayer in _sublayers)
+            x = sublayer.Forward(pass, x, kept.Add(x, skipsResult: sublayer == _sublayers[^1] && !sublayer.NeedsResult));
+        return kept;
+    }
+
+    /// <param name="dX">The gradient of its output on entry, and of its input on return.</param>
+    public void Backward(LayerPass pass, LayerTape kept, Tensor dX)
+    {
+        for (var i = _sublayers.Length - 1; i >= 0; i--)
+            _sublayers[i].Backward(pass, kept.Sublayers[i].Input, kept.Sublayers[i].Kept, dX);
+    }
+}

@@ -1,0 +1,251 @@
+using System.Numerics.Tensors;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using SelfJudge.Modeling.Checkpoints;
+using SelfJudge.Modeling.Decoders;
+using SelfJudge.Modeling.Hosting;
+using SelfJudge.Modeling.Kernels;
+using SelfJudge.Modeling.Kernels.Cpu;
+using SelfJudge.Modeling.Learning;
+using SelfJudge.Modeling.Learning.Objectives;
+using SelfJudge.Modeling.Planning;
+using SelfJudge.Modeling.Sampling;
+using SelfJudge.Modeling.Tensors;
+using SelfJudge.Preferences.Losses;
+using SelfJudge.Preferences.Sampling;
+using SelfJudge.Tests.Shared;
+using static TorchSharp.torch;
+
+namespace SelfJudge.Modeling.Tests.Decoders;
+
+/// <summary>Tiny models of every family, as transformers wrote them, against the numbers that it computed in float64.</summary>
+public sealed class TransformersTests : IDisposable
+{
+    private static readonly IKernels[] Both = [CpuKernels.Instance, TorchKernels.Instance];
+
+    private readonly TemporaryFolder _folder = new();
+
+    public static TheoryData<string> Families =>
+    [
+        "llama-gqa", "mistral-window8", "qwen2", "qwen3", "gemma2", "gemma3-text", "granite", "olmo2", "phi3", "smollm3", "more/mixtral",
+        "more/qwen3-moe", "more/qwen3-moe-nonorm",
+    ];
+
+    public void Dispose() => _folder.Dispose();
+
+    [Theory]
+    [MemberData(nameof(Families))]
+    [InlineData("more/phi3-longrope")]
+    public void Every_token_has_its_log_probability_also_after_the_model_is_written_and_read_again(string family)
+    {
+        using var weights = Read(PathOf(family));
+        ModelFolder.Write(_folder.In("again"), weights.Config, weights.Buffer.ToArrays(), ModelFolder.ReadTokenizer(PathOf(family)));
+        using var again = Read(_folder.In("again"));
+        Assert.Equivalent(weights.Config, again.Config, strict: true);
+        foreach (var (ids, expected) in Sequences(family).Zip(Golden<float[][]>(family, "token_logprobs")))
+            foreach (var kernels in Both)
+                TestModels.AssertClose(expected, LogProbs(new DecoderModel(again, null, kernels, Positions(again, ids)), ids), 1e-5f);
+    }
+
+    [Theory]
+    [MemberData(nameof(Families))]
+    public void Sampling_through_the_cache_gives_the_numbers_of_a_whole_pass(string family)
+    {
+        using var weights = Read(PathOf(family));
+        var hasGreedy = !family.StartsWith("more", StringComparison.Ordinal);
+        var prompt = hasGreedy ? Golden<int[]>(family, "greedy_from") : Sequences(family)[0][..5];
+        foreach (var kernels in Both)
+        {
+            var model = new DecoderModel(weights, null, kernels);
+            using var engine = new GenerationEngine(model, 64);
+            var job = new GenerationJob(new SamplePrompt(prompt, [1], new SamplingOptions(0, MaxNewTokens: 20)), default);
+            for (engine.Admit([job], 0); engine.Active > 0;)
+                engine.Step();
+#pragma warning disable xUnit1031 // It has ended.
+            var sampled = job.Result.Result[0];
+#pragma warning restore xUnit1031
+            TestModels.AssertClose(LogProbs(model, [.. prompt, .. sampled.Ids]).AsSpan(prompt.Length - 1), sampled.LogProbs, 1e-5f);
+            if (hasGreedy)
+                Assert.Equal(Golden<int[]>(family, "greedy")[..sampled.Ids.Length], sampled.Ids);
+        }
+    }
+
+    [Theory]
+    [MemberData(nameof(Families))]
+    public void The_gradient_of_every_parameter_is_the_slope_of_the_log_probability(string family) => AssertGradient(PathOf(family));
+
+    /// <summary>What the golden models leave at values that change little or nothing.</summary>
+    [Theory]
+    [InlineData("gemma2", """{"attn_logit_softcapping": 0.5, "final_logit_softcapping": 1.0, "query_pre_attn_scalar": 5}""")]
+    [InlineData("gemma3-text", """{"layer_types": ["sliding_attention", "full_attention"], "sliding_window": 8}""")]
+    [InlineData("smollm3", """{"no_rope_layers": [1, 0]}""")]
+    [InlineData("phi3", """{"rope_parameters": {"rope_theta": 10000.0, "partial_rotary_factor": 0.75}}""")]
+    public void Caps_scales_and_other_rotations_change_the_numbers_alike_in_both_kernels(string family, string keys)
+    {
+        var (folder, ids) = (Changed(family, keys), Sequences(family)[0]);
+        using var weights = Read(folder);
+        var found = LogProbs(TestModels.Model(weights), ids);
+        TestModels.AssertClose(LogProbs(TestModels.Model(weights, kernels: TorchKernels.Instance), ids), found, 1e-5f);
+        Assert.True(TensorPrimitives.Distance(Golden<float[][]>(family, "token_logprobs")[0], found) > 0.01);
+        AssertGradient(folder);
+    }
+
+    [Fact]
+    public void Gemma_3s_older_keys_mean_what_its_newer_ones_do()
+    {
+        var older = ModelFolder.ReadConfig(Changed("gemma3-text", """
+            {"layer_types": null, "rope_parameters": null, "sliding_window_pattern": 2, "rope_theta": 500.0, "rope_local_base_freq": 50.0,
+             "rope_scaling": {"rope_type": "linear", "factor": 8.0}}
+            """));
+        Assert.Equal([true, false], older.SlidingLayers!);
+        var tables = RotaryFrequencies.Tables(older, 2);
+        Assert.Equal(Math.Sin(Math.Pow(50, -2.0 / 16)), tables[0]!.Sin[8 + 1], 1e-6);
+        Assert.Equal(Math.Sin(Math.Pow(500, -2.0 / 16) / 8), tables[1]!.Sin[8 + 1], 1e-6);
+        Assert.Equivalent(older, ModelFolder.ReadConfig(Changed("gemma3-text", """
+            {"layer_types": ["sliding_attention", "full_attention"], "rope_parameters": {"sliding_attention": {"rope_theta": 50.0},
+             "full_attention": {"rope_theta": 500.0, "rope_type": "linear", "factor": 8.0}}}
+            """)), strict: true);
+    }
+
+    [Theory]
+    [InlineData("more/mixtral", """{"num_experts_per_tok": 5}""", "num_experts_per_tok is 5; it must be between 1 and 4")]
+    [InlineData("more/qwen3-moe", """{"num_experts": 9}""", "contradict each other")]
+    [InlineData("more/qwen3-moe", """{"mlp_only_layers": "all"}""", "not a list of numbers")]
+    [InlineData("smollm3", """{"use_sliding_window": true}""", "use_sliding_window is true, which is not supported")]
+    [InlineData("smollm3", """{"no_rope_layers": [1]}""", "no_rope_layers names 1 layers")]
+    [InlineData("gemma3-text", """{"use_bidirectional_attention": true}""", "which is not supported")]
+    [InlineData("gemma2", """{"hidden_activation": "gelu"}""", "supported is gelu_pytorch_tanh")]
+    [InlineData("phi3", """{"rope_parameters": {"partial_rotary_factor": 0.2}}""", "an even part")]
+    [InlineData("phi3", """{"original_max_position_embeddings": 16, "rope_parameters": {"type": "longrope", "short_factor": [1]}}""", "8 numbers")]
+    public void A_familys_key_that_cannot_be_followed_is_named(string family, string keys, string message) =>
+        Assert.Contains(message, Assert.Throws<InvalidDataException>(() => ModelFolder.ReadConfig(Changed(family, keys))).Message);
+
+    [Theory]
+    [MemberData(nameof(Families))]
+    public async Task An_adapter_learns_and_is_written_read_merged_and_planned(string family)
+    {
+        using var host = new ModelHost(new ModelHostOptions { Workers = 2, Dtype = WeightDtype.Float32 });
+        await host.LoadAsync("base", new ModelSource(PathOf(family), null, null, "plain"), default);
+        var (lora, ids) = (new LoraConfig(2, 4, Projection.Modules), Sequences(family)[0]);
+        await using var training = await host.OpenTrainingAsync(new TrainingSpec("policy", "base", "base", lora, 1, new OptimizerOptions()),
+            default);
+        for (var step = 0; step < 3; step++)
+            await training.StepAsync(new PreferenceObjective([new PreferencePair(ids[..4], ids[4..14], ids[14..])], new PreferenceLoss()),
+                1e-2);
+        await host.SaveAsync("policy", _folder.In("adapter"), PathOf(family));
+        ModelConversion.Convert(PathOf(family), _folder.In("adapter"), merge: true, bf16: false, _folder.In("merged"));
+        await host.LoadAsync("read", new ModelSource(_folder.In("adapter"), null, "base", "plain"), default);
+        await host.LoadAsync("merged", new ModelSource(_folder.In("merged"), null, null, "plain"), default);
+        async Task<double> Margin(string model) =>
+            (await host.LogProbsAsync(model, [new(ids[..4], ids[4..14]), new(ids[..4], ids[14..])], default)).Aggregate((a, b) => a - b);
+        Assert.True(await Margin("policy") > await Margin("base") + 0.1);
+        Assert.Equal(await Margin("policy"), await Margin("read"));
+        Assert.Equal(await Margin("policy"), await Margin("merged"), 1e-3);
+        var described = host.DescriptionOf("read");
+        Assert.Equal(described.TrainedParameters, ModelMemory.Parameters(described.Config, lora));
+        Assert.Equal(family == "phi3" ? ["qkv_proj", "o_proj", "gate_up_proj", "down_proj"]
+            : described.Config.Experts is null ? Projection.Modules : Projection.Modules.Take(4), described.Lora!.TargetModules);
+    }
+
+    [Theory]
+    [MemberData(nameof(Families))]
+    public void The_tape_holds_what_is_planned_and_narrow_weights_compute_as_their_values_do(string family)
+    {
+        using var weights = Read(PathOf(family));
+        using var adapter = TestModels.Adapter(weights.Config);
+        using var scope = Ops.Scope();
+        var tape = new Tape(TestModels.Batch(5, 9));
+        _ = TestModels.Model(weights, adapter).Hidden(tape.Batch, tape);
+        Assert.Equal(14 * ModelMemory.TapeFloats(weights.Config, adapter.Config),
+            tape.Layers.Max(layer => layer.Made.Append(layer.Input).Sum(t => t.NumberOfElements)));
+        using var narrow = weights.Clone(ScalarType.BFloat16);
+        using var wide = narrow.Clone(ScalarType.Float32);
+        var ids = Sequences(family)[0];
+        TestModels.AssertClose(LogProbs(TestModels.Model(wide), ids), LogProbs(TestModels.Model(narrow), ids), 1e-6f);
+    }
+
+    [Fact]
+    public async Task With_LongRoPE_a_long_sequence_does_not_change_the_short_ones_beside_it()
+    {
+        const string Family = "more/phi3-longrope";
+        using var host = new ModelHost(new ModelHostOptions { Workers = 1 });
+        await host.LoadAsync("phi", new ModelSource(PathOf(Family), null, null, "plain"), default);
+        var ids = Sequences(Family)[0];
+        ResponseSequence whole = new(ids[..1], ids[1..]), begun = new(ids[..1], ids[1..16]);
+        var together = await host.LogProbsAsync("phi", [whole, begun], default);
+        Assert.Equal(Golden<double[][]>(Family, "token_logprobs")[0].Sum(), together[0], 1e-3);
+        Assert.Equal((await host.LogProbsAsync("phi", [begun], default))[0], together[1]);
+    }
+
+    // Along the gradient itself, and along a random direction, which would show a part that it lacks.
+    private static void AssertGradient(string folder)
+    {
+        const float Step = 0.01f;
+        using var weights = Read(folder);
+        var (model, ids) = (TestModels.Model(weights), TestModels.Tokens(24, 5, 256));
+        var gradient = Gradient(model, ids, checkpointing: false);
+        Assert.Equal(gradient, Gradient(model, ids, checkpointing: true));
+        TestModels.AssertClose(Gradient(TestModels.Model(weights, kernels: TorchKernels.Instance), ids, false), gradient, 1e-3f);
+        foreach (var p in weights.Buffer.Layout.Parameters.Where(p => !p.Name.Contains("experts", StringComparison.Ordinal)
+            || p.Name.Contains("experts.1.", StringComparison.Ordinal)))
+        {
+            var (view, own) = (weights.Buffer.View(p.Name), gradient[(int)p.Offset..(int)(p.Offset + p.Size)]);
+            var before = Ops.Floats(view).ToArray();
+            foreach (var direction in new[] { own, TestModels.Randoms(own.Length, 1) }.Where(d => TensorPrimitives.Norm(d) > 0))
+            {
+                double At(float distance)
+                {
+                    TensorPrimitives.MultiplyAdd(direction, distance / TensorPrimitives.Norm(direction), before, Ops.Floats(view));
+                    return LogProbs(model, ids).Sum(value => (double)value);
+                }
+                // A step that sends a token to another expert makes a jump, which a smaller one does not.
+                var expected = TensorPrimitives.Dot(own, direction) / TensorPrimitives.Norm(direction);
+                var slopes = new[] { Step, Step / 5, Step / 25 }.Select(h => (Step: h, Slope: (At(h) - At(-h)) / (2 * h)));
+                if (!slopes.Any(found => Math.Abs(found.Slope - expected) < 2e-5 / found.Step + 5e-3 * Math.Abs(expected)))
+                    Assert.Fail($"{p.Name}: {expected}, by differences {string.Join(", ", slopes)}");
+                before.CopyTo(Ops.Floats(view));
+            }
+        }
+    }
+
+    private static float[] Gradient(DecoderModel model, int[] ids, bool checkpointing)
+    {
+        using var scope = Ops.Scope();
+        using var gradient = model.Weights.NewLike();
+        var batch = new ResponseBatch([(ids[..1], ids[1..])]);
+        var tape = new Tape(batch.Batch, checkpointing);
+        var hidden = model.Hidden(batch.Batch, tape);
+        var (_, dHidden) = TokenLogProbs.Backward(model, hidden, batch.Rows, batch.Targets, [.. batch.Rows.Select(_ => 1f)], gradient);
+        model.Backward(tape, dHidden, gradient, null);
+        return Ops.ToArray(gradient.Buffer.Flat);
+    }
+
+    private static float[] LogProbs(DecoderModel model, int[] ids)
+    {
+        using var scope = Ops.Scope();
+        var batch = new ResponseBatch([(ids[..1], ids[1..])]);
+        return TokenLogProbs.Forward(model, model.Hidden(batch.Batch), batch.Rows, batch.Targets);
+    }
+
+    private static int Positions(DecoderWeights weights, int[] ids) => Math.Max(ids.Length, weights.Config.MaxPositionEmbeddings);
+
+    private static string PathOf(string family) => TestData.Path($"shared/../golden/{family}");
+
+    private static DecoderWeights Read(string folder) => ModelFolder.ReadWeights(folder, ModelFolder.ReadConfig(folder), Ops.Cpu);
+
+    private static int[][] Sequences(string family) => Golden<int[][]>(family, "sequences");
+
+    private static T Golden<T>(string family, string key) =>
+        JsonElement.Parse(File.ReadAllText(Path.Combine(PathOf(family), "golden.json"))).GetProperty(key).Deserialize<T>()!;
+
+    private string Changed(string family, string keys)
+    {
+        var folder = Directory.CreateDirectory(_folder.In($"{Guid.NewGuid():N}")).FullName;
+        File.Copy(Path.Combine(PathOf(family), "model.safetensors"), Path.Combine(folder, "model.safetensors"));
+        var config = JsonNode.Parse(File.ReadAllText(Path.Combine(PathOf(family), "config.json")))!;
+        foreach (var (key, value) in JsonNode.Parse(keys)!.AsObject())
+            config[key] = value?.DeepClone();
+        File.WriteAllText(Path.Combine(folder, "config.json"), config.ToJsonString());
+        return folder;
+    }
+}
