@@ -50,7 +50,7 @@ internal static class TestModels
         {
             var values = Ops.Floats(weights.Buffer.View(p.Name));
             CounterRandom.FillNormal(values, Seeds.Derive(seed, p.Name), 0.3f);
-            if (p.Role == ParameterRole.Norm)
+            if (p.Role == ParameterRole.Norm && !config.Architecture.NormsAddOne)
                 TensorPrimitives.Add(values, 1f, values);
         }
         return weights;

@@ -1,9 +1,7 @@
-using System.Numerics.Tensors;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using SelfJudge.Modeling.Decoders;
 using SelfJudge.Modeling.Files;
-using SelfJudge.Modeling.Tensors;
 using SelfJudge.Modeling.Tokenizers;
 
 namespace SelfJudge.Modeling.Checkpoints;
@@ -28,15 +26,9 @@ public static class ModelConversion
     public static void Convert(string model, string? adapter, bool merge, bool bf16, string target, long maxShardBytes = long.MaxValue)
     {
         ModelFolder.CheckSeal(model);
-        if (adapter is not null)
-            ModelFolder.CheckSeal(adapter);
         var config = ModelFolder.ReadConfig(model);
         using var weights = ModelFolder.OpenWeights(model, config);
-        var lora = adapter is null ? null : AdapterFolder.ReadConfig(adapter).Config;
-        using var adapterWeights = lora is null ? null : AdapterFolder.OpenWeights(adapter!, config, lora);
-        var adapterArrays = lora is null ? [] : ParameterLayout.Of(config, lora).Parameters.Select(p => ReadWhole(adapterWeights!, p))
-            .ToList();
-        var deltas = lora is not null && merge ? Deltas(config, lora, adapterArrays) : [];
+        var lora = adapter is null ? null : new AdapterDeltas(adapter, config);
         AtomicFolder.Write(target, temporary =>
         {
             WriteConfig(model, config, bf16, temporary);
@@ -46,40 +38,14 @@ public static class ModelConversion
             if (adapter is not null)
                 HuggingFaceFiles.SetChatTemplate(temporary, TokenizerSettings.Read(adapter).ChatTemplate?.Source);
             WriteCard(model, merge ? adapter : null, config, temporary);
-            ShardedSafeTensors.Write(temporary,
-                [.. ParameterLayout.Of(config).Parameters.Select(p => new TensorSource(p.Name, p.Shape, (first, block) =>
-            {
-                weights.Read(p.Name, first, block);
-                if (deltas.TryGetValue(p.Name, out var delta))
-                    delta.AddTo(first, block);
-            }))], bf16, maxShardBytes);
+            ShardedSafeTensors.Write(temporary, AdapterDeltas.Sources(weights, config, merge ? lora : null), bf16, maxShardBytes);
             if (lora is not null && !merge)
             {
                 var folder = Directory.CreateDirectory(Path.Combine(temporary, "adapter")).FullName;
-                AdapterFolder.WriteFiles(folder, lora, Path.GetFullPath(target), adapterArrays);
-                HuggingFaceFiles.AddCard(folder, lora, Story("It was copied from", adapter!, adapter!));
+                AdapterFolder.WriteFiles(folder, lora.Config, Path.GetFullPath(target), lora.Arrays);
+                HuggingFaceFiles.AddCard(folder, lora.Config, Story("It was copied from", adapter!, adapter!));
             }
         });
-    }
-
-    private static NamedArray ReadWhole(CheckpointTensors tensors, Parameter parameter)
-    {
-        var values = new float[parameter.Size];
-        tensors.Read(parameter.Name, 0, values);
-        return new NamedArray(parameter.Name, parameter.Shape, values);
-    }
-
-    private static Dictionary<string, Delta> Deltas(DecoderConfig config, LoraConfig lora, List<NamedArray> arrays)
-    {
-        var byName = arrays.ToDictionary(a => a.Name, StringComparer.Ordinal);
-        return (from layer in Enumerable.Range(0, config.NumHiddenLayers)
-                from projection in Projection.All(config)
-                where lora.Targets(layer, projection)
-                let a = byName[TensorNames.Adapter(layer, projection, "A")].Values
-                let b = byName[TensorNames.Adapter(layer, projection, "B")].Values
-                select (TensorNames.Matrix(layer, projection), new Delta(a, b, lora.RankOf(layer, projection),
-                    projection.Inputs, lora.ScaleOf(layer, projection))))
-               .ToDictionary(StringComparer.Ordinal);
     }
 
     // The original file with the new type in it, so that nothing that others may read from it is lost.
@@ -113,20 +79,4 @@ public static class ModelConversion
     private static string Story(string what, string folders, string told) =>
         $"{what}:\n\n{HuggingFaceFiles.Verbatim(folders)}\n"
             + (HuggingFaceFiles.OriginIn(told) is { Length: > 0 } before ? $"\n{before}\n" : "");
-
-    /// <summary>scale·B·A of one projection: A [rank, inputs], B [outputs, rank].</summary>
-    private sealed record Delta(float[] A, float[] B, int Rank, int Inputs, float Scale)
-    {
-        /// <summary>Adds whole rows, from the element <paramref name="first"/> on.</summary>
-        public void AddTo(long first, Span<float> rows)
-        {
-            for (var at = 0; at < rows.Length; at += Inputs)
-            {
-                var row = (int)((first + at) / Inputs);
-                var target = rows.Slice(at, Inputs);
-                for (var k = 0; k < Rank; k++)
-                    TensorPrimitives.MultiplyAdd(A.AsSpan(k * Inputs, Inputs), Scale * B[row * Rank + k], target, target);
-            }
-        }
-    }
 }

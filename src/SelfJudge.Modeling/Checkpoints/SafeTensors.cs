@@ -187,7 +187,7 @@ public static class SafeTensors
         return written;
     }
 
-    private static ReadOnlySpan<byte> ToBf16(ReadOnlySpan<float> values)
+    internal static ReadOnlySpan<byte> ToBf16(ReadOnlySpan<float> values)
     {
         var halves = new ushort[values.Length];
         for (var i = 0; i < halves.Length; i++)

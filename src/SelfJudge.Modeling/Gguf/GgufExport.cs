@@ -1,0 +1,38 @@
+using SelfJudge.Modeling.Checkpoints;
+using SelfJudge.Modeling.Files;
+
+namespace SelfJudge.Modeling.Gguf;
+
+/// <summary>Writes a model as one GGUF file for llama.cpp, a block of a tensor at a time.</summary>
+public static class GgufExport
+{
+    /// <summary>The file then exists whole or not at all.</summary>
+    /// <param name="model">The model folder.</param>
+    /// <param name="adapter">The folder of an adapter, which is merged into the weights; or null.</param>
+    /// <exception cref="InvalidDataException">A folder is damaged, or llama.cpp would compute something else than the model
+    /// does.</exception>
+    public static void Write(string model, string? adapter, GgufType type, string target)
+    {
+        ModelFolder.CheckSeal(model);
+        var config = ModelFolder.ReadConfig(model);
+        var family = GgufFamily.Of(config);
+        if (family.Mismatch(config) is { } what)
+            throw new InvalidDataException($"{model} cannot be written as GGUF: it has {what}, which llama.cpp does not compute for "
+                + $"{family.Name}. Write a Hugging Face folder instead");
+        var keys = new Dictionary<string, object>
+        {
+            ["general.architecture"] = family.Name,
+            ["general.type"] = "model",
+            ["general.name"] = Path.GetFileNameWithoutExtension(target),
+            ["general.file_type"] = type switch { GgufType.Q8 => 7u, GgufType.Bf16 => 32u, _ => 0u },
+            ["general.quantization_version"] = 2u,
+        };
+        foreach (var (key, value) in family.Keys(config).Concat(GgufVocabulary.Keys(model, config)))
+            keys.Add(key, value);
+        if (((adapter is null ? null : ModelFolder.FindChatTemplate(adapter)) ?? ModelFolder.FindChatTemplate(model)) is { } template)
+            keys.Add("tokenizer.chat_template", template.Source);
+        using var weights = ModelFolder.OpenWeights(model, config);
+        var tensors = GgufTensors.Of(config, family, AdapterDeltas.Sources(weights, config, adapter is null ? null : new(adapter, config)));
+        AtomicFolder.WriteFile(target, file => GgufFile.Write(file, keys, [.. tensors.Select(t => (t, GgufTensors.TypeOf(t, type)))]));
+    }
+}
