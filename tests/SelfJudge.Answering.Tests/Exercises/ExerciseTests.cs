@@ -60,6 +60,29 @@ public sealed class ExerciseTests
         Assert.Throws<UserError>(() => new ExerciseMaker([new Draft("tea", "?", "1 2 3 4.")], ExerciseSplit.Train).Make(1, 1));
 
     [Fact]
+    public void An_obvious_pair_is_short_and_mostly_rejects_scrambled_words_or_another_topic()
+    {
+        List<Exercise> given = [.. Enumerable.Range(0, 500).Select(i => new Exercise(NoComma, $"t{i} is a b c d e", "edited", $"t{i}"))];
+        var pairs = ObviousPairs.Of([.. given, new(NoComma, new string('x', 151), "edited")], 1).ToList();
+        Assert.Subset(given.Select(e => e.Chosen).ToHashSet(), pairs.Select(e => e.Chosen).ToHashSet());
+        Assert.All(pairs, e => Assert.NotEqual(e.Chosen, e.Rejected));
+        Assert.InRange(pairs.Count(e => e.Rejected.Split(' ').Order().SequenceEqual(e.Chosen.Split(' ').Order())), 160, 240);
+        Assert.InRange(pairs.Count(e => given.Exists(other => other.Chosen == e.Rejected)), 160, 240);
+        Assert.InRange(pairs.Count(e => e.Rejected == "edited"), 70, 130);
+    }
+
+    [Fact]
+    public void Across_prompts_a_sample_loses_only_on_its_own_topic_and_only_if_it_breaks_the_instruction()
+    {
+        var quoted = new Question(2, "?", [Rule.Checked("startend:quotation")]);
+        static SheetAnswer Answer(params string[] texts) =>
+            new(1, "", "", 0, [.. texts.Select(text => new CompletionResult(text, 0, FinishReason.Stop, 1, 0))], []);
+        var pairs = SamplePairs.AcrossPrompts([new(NoComma, "", "", "tea"), new(quoted, "", "", "tea"), new(quoted, "", "", "rain")],
+            [Answer("hot tea", "faulty, tea"), Answer("\"tea, hot\"", "\"green tea\""), Answer("\"rain, cold\"")], perPrompt: 4);
+        Assert.Equal([("hot tea", "\"tea, hot\""), ("\"tea, hot\"", "hot tea")], pairs.Select(e => (e.Chosen, e.Rejected)));
+    }
+
+    [Fact]
     public void The_checks_sort_samples_and_grade_the_judge()
     {
         static MatchResult Match(int first, int second, double score) => new()
