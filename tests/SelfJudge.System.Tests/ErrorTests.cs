@@ -110,7 +110,8 @@ public sealed partial class ErrorTests : IDisposable
     {
         Directory.CreateDirectory(_folder["model"]);
         File.WriteAllText(_folder["model/config.json"], """{"model_type": "gpt2"}""");
-        await AssertFails($"{_folder["model/config.json"]}: model_type is gpt2; supported are llama, mistral, qwen2, qwen3",
+        await AssertFails($"{_folder["model/config.json"]}: model_type is gpt2; supported are llama, mistral, qwen2, qwen3, qwen3_moe, "
+            + "mixtral, gemma2, gemma3_text, phi3, olmo2, smollm3, granite",
             SmallRun.Train(Run, "--model", _folder["model"]));
     }
 
