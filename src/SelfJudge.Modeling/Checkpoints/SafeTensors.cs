@@ -22,7 +22,6 @@ public sealed record TensorEntry(string Name, string DType, long[] Shape, long S
 /// </summary>
 public static class SafeTensors
 {
-    private const int BlockElements = 1 << 20;
     private const int LengthBytes = 8;
     private const long MaxHeaderLength = 100_000_000; // the limit that the format's own reader sets
 
@@ -136,18 +135,8 @@ public static class SafeTensors
         using var file = new FileStream(path, FileMode.Create, FileAccess.Write, FileShare.None, 1 << 16);
         file.Write(Head(tensors.Select(t => new WrittenTensor(t.Name, bf16 ? "BF16" : "F32", t.Shape, (bf16 ? 2 : 4) * t.Elements)),
             metadata));
-        foreach (var tensor in tensors)
-        {
-            var width = tensor.Shape.Length == 0 ? 1 : Math.Max(1, tensor.Shape[^1]);
-            var values = new float[Math.Min(tensor.Elements, Math.Max(1, BlockElements / width) * width)];
-            for (long first = 0; first < tensor.Elements; first += values.Length)
-            {
-                var block = values.AsSpan(0, (int)Math.Min(values.Length, tensor.Elements - first));
-                tensor.Read(first, block);
-                file.Write(bf16 ? ToBf16(block) : MemoryMarshal.AsBytes(block));
-                Progress.Advance();
-            }
-        }
+        foreach (var block in tensors.SelectMany(tensor => tensor.Blocks()))
+            file.Write(bf16 ? ToBf16(block.Span) : MemoryMarshal.AsBytes(block.Span));
     }
 
     /// <summary>All that stands before the bytes of tensors that follow each other without a gap: the header and its length.</summary>
@@ -203,7 +192,23 @@ public static class SafeTensors
 /// <param name="Read">Fills a span with whole rows, beginning at the element of the given index.</param>
 public sealed record TensorSource(string Name, long[] Shape, TensorBlock Read)
 {
+    private const int BlockElements = 1 << 20;
+
     public long Elements => Shape.Aggregate(1L, (a, b) => a * b);
+
+    /// <summary>Its elements in blocks of whole rows. Each block overwrites the one before.</summary>
+    internal IEnumerable<ReadOnlyMemory<float>> Blocks()
+    {
+        var width = Shape.Length == 0 ? 1 : Math.Max(1, Shape[^1]);
+        var values = new float[Math.Min(Elements, Math.Max(1, BlockElements / width) * width)];
+        for (long first = 0; first < Elements; first += values.Length)
+        {
+            var block = values.AsMemory(0, (int)Math.Min(values.Length, Elements - first));
+            Read(first, block.Span);
+            yield return block;
+            Progress.Advance();
+        }
+    }
 }
 
 /// <summary>What a header says of a tensor that is written.</summary>

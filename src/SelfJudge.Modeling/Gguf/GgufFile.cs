@@ -22,7 +22,7 @@ internal static class GgufFile
 {
     public const int QuantizationBlock = 32;
 
-    private const int Alignment = 32, BlockElements = 1 << 20;
+    private const int Alignment = 32;
 
     public static void Write(Stream file, IReadOnlyDictionary<string, object> keys, IReadOnlyList<(TensorSource Source,
         GgufType Type)> tensors)
@@ -52,18 +52,13 @@ internal static class GgufFile
         Pad(writer);
         foreach (var (tensor, type) in tensors)
         {
-            var values = new float[Math.Min(tensor.Elements, Math.Max(1, BlockElements / tensor.Shape[^1]) * tensor.Shape[^1])];
-            for (long first = 0; first < tensor.Elements; first += values.Length)
-            {
-                var block = values.AsSpan(0, (int)Math.Min(values.Length, tensor.Elements - first));
-                tensor.Read(first, block);
+            foreach (var block in tensor.Blocks())
                 writer.Write(type switch
                 {
-                    GgufType.Q8 => Quantize(block),
-                    GgufType.Bf16 => SafeTensors.ToBf16(block),
-                    _ => MemoryMarshal.AsBytes(block),
+                    GgufType.Q8 => Quantize(block.Span),
+                    GgufType.Bf16 => SafeTensors.ToBf16(block.Span),
+                    _ => MemoryMarshal.AsBytes(block.Span),
                 });
-            }
             Pad(writer);
         }
     }

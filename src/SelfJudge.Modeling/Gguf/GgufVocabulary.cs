@@ -79,9 +79,8 @@ internal sealed record GgufVocabulary(IReadOnlyList<SentencePiece> Pieces, strin
         if (TokenizerJson.TypeOf(root) != "BPE")
             return null;
         var model = root.GetProperty("model");
-        var merges = model.List("merges").Select(pair => pair.ValueKind == JsonValueKind.Array
-            ? [.. pair.EnumerateArray().Select(part => part.GetString()!)] : pair.GetString()!.Split(' ')).ToList();
-        var ranks = merges.Index().DistinctBy(merge => string.Concat(merge.Item)).ToDictionary(m => string.Concat(m.Item), m => m.Index);
+        var merges = TokenizerJson.MergePairs(model).ToList();
+        var ranks = merges.Select((pair, rank) => (Piece: pair.Left + pair.Right, rank)).DistinctBy(merge => merge.Piece).ToDictionary();
         var added = root.List("added_tokens").Select(token => token.String("content")).ToHashSet();
         var (hasBytePieces, unknown) = (model.Flag("byte_fallback") ?? false, model.String("unk_token"));
         SentencePiece[] pieces = [.. Enumerable.Range(0, size).Select(Filler)];
@@ -98,7 +97,7 @@ internal sealed record GgufVocabulary(IReadOnlyList<SentencePiece> Pieces, strin
                 + "spaces" or "metaspace"
                 ? new(pieces) : null;
         return normalizers is [] or ["NFC"] && Splitters.TryGetValue((string.Join(' ', steps), ignoresMerges), out var splitter)
-            ? new(pieces, splitter, [.. merges.Select(pair => string.Join(' ', pair))]) : null;
+            ? new(pieces, splitter, [.. merges.Select(pair => $"{pair.Left} {pair.Right}")]) : null;
     }
 
     // A word for each step that llama.cpp can follow, and the type of any other.

@@ -147,16 +147,19 @@ internal static class TokenizerJson
         return vocabulary;
     }
 
+    /// <summary>The merges of a BPE model by rank: "left right" in older files, ["left", "right"] in newer ones.</summary>
+    public static IEnumerable<(string Left, string Right)> MergePairs(JsonElement model) => model.List("merges").Select((entry, rank) =>
+    {
+        var pair = entry.ValueKind == JsonValueKind.Array ? [.. entry.EnumerateArray().Select(p => p.GetString() ?? "")]
+            : entry.GetString()?.Split(' ') ?? [];
+        return pair is [var left, var right] ? (left, right) : throw new InvalidDataException($"model.merges[{rank}] is not a pair");
+    });
+
     private static Dictionary<(int, int), (int, int)> Merges(JsonElement model, Dictionary<string, int> vocabulary)
     {
         var merges = new Dictionary<(int, int), (int, int)>();
-        foreach (var (rank, entry) in model.List("merges").Index())
+        foreach (var (rank, (left, right)) in MergePairs(model).Index())
         {
-            // "left right" in older files, ["left", "right"] in newer ones.
-            var pair = entry.ValueKind == JsonValueKind.Array ? [.. entry.EnumerateArray().Select(p => p.GetString() ?? "")]
-                : entry.GetString()?.Split(' ') ?? [];
-            if (pair is not [var left, var right])
-                throw new InvalidDataException($"model.merges[{rank}] is not a pair");
             int Id(string piece) => vocabulary.TryGetValue(piece, out var id) ? id
                 : throw new InvalidDataException($"model.merges[{rank}]: '{piece}' is not in model.vocab");
             merges[(Id(left), Id(right))] = (rank, Id(left + right));
