@@ -39,14 +39,14 @@ public sealed class BenchmarkTests : IDisposable
         });
         string[] command = ["evaluate", "mt-bench", "--questions", "bench/question.jsonl", .. _model, "--samples", "3", .. By(judge)];
         Assert.Contains("(404)", (await _folder.Client([.. command[..^3], judge.Address + "/wrong", .. command[^2..]])).Errors);
-        Assert.Empty(Directory.GetFiles(_folder["out/work"]));
+        Assert.Empty(Directory.GetFiles(_folder["out/progress"]));
         Assert.Contains("judgment 3 failed", (await _folder.Client(command)).Errors);
         isDown = false;
         var ended = await Succeed(command);
         Assert.Contains("2 answered already", ended.Output);
         Assert.Matches(@"\naverage +5\.00 .* 3\nturn 1 +5\.00 .*\nturn 2 +5\.00 +1\nwriting +8\.00 +1\nmath +3\.50 +2\n", ended.Output);
         Assert.Contains("warning: 1 of 4 judgments", ended.Errors);
-        var drawn = Rows("out/work/llama-best-of-3.answers-2.jsonl").OrderBy(row => row.GetProperty("key").GetInt32()).ToList();
+        var drawn = Rows("out/progress/llama-best-of-3.answers-2.jsonl").OrderBy(row => row.GetProperty("key").GetInt32()).ToList();
         Assert.Equal([3, 1], drawn.Select(row => row.GetProperty("completions").GetArrayLength()));
         Assert.Equal(drawn[1].GetProperty("response").GetString(),
             Rows("out/model_answer/llama-best-of-3.jsonl")[1].GetProperty("choices")[0].GetProperty("turns")[1].GetString());

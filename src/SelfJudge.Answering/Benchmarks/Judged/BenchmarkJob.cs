@@ -12,8 +12,8 @@ namespace SelfJudge.Answering.Benchmarks.Judged;
 internal sealed record SheetJudgment(int Key, string Job, JsonElement Row) : ISheetRow;
 
 /// <summary>
-/// Has models answer a benchmark's questions, and a judge rate the answers. Both are kept in the folder's <c>work/</c> as they come, so
-/// nothing is made twice; the benchmark's own files are written from there.
+/// Has models answer a benchmark's questions, and a judge rate the answers. Both are kept in the folder's <c>progress/</c> as they come,
+/// so nothing is made twice; the benchmark's own files are written from there.
 /// </summary>
 internal sealed class BenchmarkJob(JudgedBenchmark benchmark, IReadOnlyList<OpenQuestion> questions, string folder,
     Func<Task<IGrainFactory>> grains, IProgressView view, CancellationToken cancellation)
@@ -30,7 +30,7 @@ internal sealed class BenchmarkJob(JudgedBenchmark benchmark, IReadOnlyList<Open
                 [.. questions.Zip(answers, (q, own) => new SheetQuestion(q.Id, Dialogue(q, own), answerers[benchmark.SamplingOf(q)]))];
             if (asked.GroupBy(q => q.Answerer).Sum(alike => alike.Key.CutPrompts(alike.Select(q => q.Turns)).Count) is > 0 and var cut)
                 Notes.Say($"warning: {cut} prompts are too long for {name} and lose their beginning");
-            var sheet = new AnswerSheet(asked, In($"work/{JudgedBenchmark.FileName(name)}.answers-{turn + 1}.jsonl"));
+            var sheet = new AnswerSheet(asked, In($"progress/{JudgedBenchmark.FileName(name)}.answers-{turn + 1}.jsonl"));
             var done = sheet.ReadDone();
             view.Say($"{name}, turn {turn + 1}: {sheet.Count} prompts{(done > 0 ? $", {done} answered already" : "")}");
             if (done < sheet.Count)
@@ -59,7 +59,7 @@ internal sealed class BenchmarkJob(JudgedBenchmark benchmark, IReadOnlyList<Open
             // Another judge, baseline or set of answers gets a file of its own.
             var job = Answerer.HashOf(judging + JsonSerializer.Serialize(items));
             var sheet = new Sheet<SheetJudgment>([.. items.Select((_, key) => (key, job))],
-                In($"work/{JudgedBenchmark.FileName(model.Name)}.judgments-{job[..8]}.jsonl"), "judgment");
+                In($"progress/{JudgedBenchmark.FileName(model.Name)}.judgments-{job[..8]}.jsonl"), "judgment");
             var done = sheet.ReadDone(judgment => IsMark(judgment.Row));
             view.Say($"{model.Name}: {items.Count} judgments by {judgeName}{(done > 0 ? $", {done} made already" : "")}");
             if (done < items.Count)
