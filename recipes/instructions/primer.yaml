@@ -1,5 +1,5 @@
 # Opens the third stage of 'demo --model': JSFT on short pairs whose worse answer is scrambled or off the topic.
-# The model learns here to compare two answers at all. Without this, the judge of a 135M model stays at chance.
+# The model learns here to compare two answers at all. Without this, a 135M judge stayed at chance through 600 pairs.
 name: instructions
 data: {pairs: pairs.jsonl}
 model: {path: model, dialogue_template: auto, max_length: 2048}
