@@ -21,11 +21,15 @@ public sealed class GgufExportTests : IDisposable
 
     private readonly TemporaryFolder _folder = new();
 
-    static GgufExportTests() => NativeLibraryConfig.All.WithLogCallback((level, text) =>
+    static GgufExportTests()
     {
-        if (level == LLamaLogLevel.Error)
-            Console.Error.Write(text);
-    });
+        NativeLibraryConfig.All.WithLogCallback((level, text) =>
+        {
+            if (level == LLamaLogLevel.Error)
+                Console.Error.Write(text);
+        });
+        NativeApi.llama_empty_call(); // loads the library, which LLamaSharp's quantizer does not do by itself
+    }
 
     public void Dispose() => _folder.Dispose();
 
