@@ -167,7 +167,8 @@ public sealed class SubmissionTests : IDisposable
     [Fact]
     public async Task A_cluster_without_a_model_host_is_refused() =>
         Assert.Equal("the cluster has no model host: start a silo with one",
-            (await Assert.ThrowsAsync<NoModelHostException>(() => Of().Run(new Cluster().Grains, 0, _ => { }, CancellationToken.None))).Message);
+            (await Assert.ThrowsAsync<NoModelHostException>(() => Of().Run(new Cluster().Grains, 0, _ => { }, CancellationToken.None)))
+                .Message);
 
     private sealed class Cluster(params IReadOnlyList<string> hosts)
     {
