@@ -21,6 +21,7 @@ Benchmark[] benchmarks =
     new(AgainstPyTorch.Name, "training and sampling against eager PyTorch", bench => AgainstPyTorch.Measure(bench, interpreter)),
     new(Scale.Name, "a prompt after many others, and a step on several devices", bench => Scale.Measure(bench, scalePrompts, scaleDevices)),
     new(RealModel.Name, "a published model against the limit and llama.cpp", bench => RealModel.Measure(bench, modelFolder!, ggufFile)),
+    new(RealTypes.Name, "a published model by the type of its weights", bench => RealTypes.Measure(bench, modelFolder!)),
     new(Pages.Name, "a run while pages follow it, and the page of a large run", Pages.Measure),
     new(Serving.Name, "requests over HTTP against the model host alone", Serving.Measure),
     new(Soak.Name, "memory over a long run", _ => Soak.Measure(soakSteps)),
@@ -72,7 +73,7 @@ devices.Validators.Add(result =>
     if (result.GetValueOrDefault<int>() is < 2 or > 10_000)
         result.AddError("--devices: must be from 2 to 10000");
 });
-var model = new Option<DirectoryInfo>("--model") { Description = $"The Hugging Face folder of --only {RealModel.Name}." };
+var model = new Option<DirectoryInfo>("--model") { Description = $"The Hugging Face folder of {RealModel.Name} and {RealTypes.Name}." };
 var gguf = new Option<FileInfo>("--gguf") { Description = "The same model for llama.cpp, not quantized." };
 var once = new Option<bool>("--once") { Description = "One round of grains: enough to compare the losses, too few to time them." };
 var root = new RootCommand("Benchmarks of SelfJudge.Actors: every figure a ratio measured in this run.") { only, steps, prompts, devices,
@@ -84,12 +85,12 @@ root.SetAction(async (parse, cancellation) =>
     (scalePrompts, scaleDevices) = (parse.GetValue(prompts), parse.GetValue(devices));
     var chosen = parse.GetValue(only) is { Length: > 0 } names ? benchmarks.Where(b => names.Contains(b.Name))
         : benchmarks.Where(b => b.Name is not (Soak.Name or Scale.Name or Pages.Name or Serving.Name or AgainstPyTorch.Name
-            or RealModel.Name));
+            or RealModel.Name or RealTypes.Name));
     (modelFolder, ggufFile) = (parse.GetValue(model)?.FullName, parse.GetValue(gguf)?.FullName);
     try
     {
-        if (modelFolder is null && chosen.Any(b => b.Name == RealModel.Name))
-            throw new NotAvailableException($"{RealModel.Name} needs --model FOLDER");
+        if (modelFolder is null && chosen.FirstOrDefault(b => b.Name is RealModel.Name or RealTypes.Name) is { } real)
+            throw new NotAvailableException($"{real.Name} needs --model FOLDER");
         if (chosen.Any(b => b.Name == AgainstPyTorch.Name))
             await AgainstPyTorch.Check(interpreter);
     }

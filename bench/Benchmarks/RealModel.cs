@@ -18,7 +18,7 @@ internal static class RealModel
 
     private const int RoundCount = 3, NewTokens = 96, Pairs = 4;
 
-    private static readonly Turn[][] Questions =
+    public static readonly Turn[][] Questions =
     [
         .. from request in new[] { "Explain", "Write a story about", "Give advice on", "List facts about" }
            from topic in new[] { "bread", "tides", "chess", "bees", "sleep", "bridges", "gardens", "trains" }

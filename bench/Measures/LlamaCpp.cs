@@ -29,11 +29,12 @@ internal sealed class LlamaCpp : IDisposable
         _weights = LLamaWeights.LoadFromFile(_settings);
     }
 
-    /// <summary>Writes a file again with weights of 8 bits.</summary>
-    public static string Quantized(string file, string folder)
+    /// <summary>Writes a file again with quantized weights.</summary>
+    public static string Quantized(string file, string folder, LLamaFtype type = LLamaFtype.MOSTLY_Q8_0)
     {
-        var target = Path.Combine(folder, "q8_0.gguf");
-        return LLamaQuantizer.Quantize(file, target, LLamaFtype.MOSTLY_Q8_0) ? target
+        NativeApi.llama_empty_call(); // loads the library, which the quantizer does not do by itself
+        var target = Path.Combine(folder, $"{type}.gguf");
+        return LLamaQuantizer.Quantize(file, target, type) ? target
             : throw new IOException($"llama.cpp cannot quantize {file}");
     }
 

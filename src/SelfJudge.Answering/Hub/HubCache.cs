@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using SelfJudge.Modeling.Checkpoints;
 using SelfJudge.Modeling.Files;
+using SelfJudge.Modeling.Gguf;
 
 namespace SelfJudge.Answering.Hub;
 
@@ -22,9 +23,23 @@ internal sealed partial class HubCache(HubSettings settings, Action<string> say)
         using var hub = new HubClient(settings, repository, say);
         var (commit, files) = await List(hub, repository);
         if (withWeights && !files.Exists(f => Weights().IsMatch(f.Name)))
-            throw new UserError($"{id} has no weights in safetensors: name a model that has them");
+            throw new UserError($"{id} has no weights in safetensors: name a model that has them"
+                + (GgufNames(files) is { Length: > 0 } names ? $", or one of its files as {id}/FILE: {names}" : ""));
         return await Fetch(hub, repository, commit,
             files.FindAll(f => Description().IsMatch(f.Name) || withWeights && Weights().IsMatch(f.Name)));
+    }
+
+    /// <summary>One file of a model's repository.</summary>
+    /// <exception cref="UserError">It is neither in the cache nor to be had.</exception>
+    public async Task<string> ModelFile(string id, string name)
+    {
+        var repository = new HubRepository(id, IsDataSet: false);
+        if (CachedSnapshot(repository) is { } snapshot && File.Exists(Path.Combine(snapshot, name)))
+            return Path.Combine(snapshot, name);
+        using var hub = new HubClient(settings, repository, say);
+        var (commit, files) = await List(hub, repository);
+        return files.Find(f => f.Name == name) is { } file ? Path.Combine(await Fetch(hub, repository, commit, [file]), name)
+            : throw new UserError($"{id} has no {name}; its GGUF files are: {GgufNames(files)}");
     }
 
     /// <summary>A file or a folder of a data set.</summary>
@@ -54,6 +69,9 @@ internal sealed partial class HubCache(HubSettings settings, Action<string> say)
             : throw new UserError($"{id} has no data files at '/{path}'; it has "
                 + string.Join(", ", listed.Files.Select(f => f.Name.Split('/')[0]).Distinct().Order(StringComparer.Ordinal).Take(20)));
     }
+
+    private static string GgufNames(List<HubFile> files) =>
+        string.Join(", ", files.Select(f => f.Name).Where(name => name.EndsWith(GgufFolder.Extension, StringComparison.Ordinal)));
 
     // One file, or as many as the names of shards say.
     private static bool HasWeights(string folder)
@@ -95,7 +113,7 @@ internal sealed partial class HubCache(HubSettings settings, Action<string> say)
         {
             await using var held = await Lock(repository, file);
             if (WithFolder(Path.Combine(snapshot, file.Name)) is var link && !File.Exists(link))
-                File.CreateSymbolicLink(link, Path.GetRelativePath(Path.GetDirectoryName(link)!, In(repository, "blobs", file.Hash)));
+                FileLink.Create(link, Path.GetRelativePath(Path.GetDirectoryName(link)!, In(repository, "blobs", file.Hash)));
         }
         if (CachedSnapshot(repository) is null)
             AtomicFolder.WriteFile(WithFolder(In(repository, "refs", "main")), commit);
@@ -105,14 +123,14 @@ internal sealed partial class HubCache(HubSettings settings, Action<string> say)
     // The same lock as huggingface_hub takes.
     private async Task<FileStream> Lock(HubRepository repository, HubFile file)
     {
-        const int WouldBlock = 11;
+        var wouldBlock = OperatingSystem.IsWindows() ? unchecked((int)0x80070020) : OperatingSystem.IsMacOS() ? 35 : 11;
         var path = WithFolder(Path.Combine(settings.Cache, ".locks", repository.Folder, $"{file.Hash}.lock"));
         for (var waits = 0; ; waits++)
             try
             {
                 return File.Open(path, FileMode.OpenOrCreate, FileAccess.Write, FileShare.None);
             }
-            catch (IOException e) when (e.HResult == WouldBlock)
+            catch (IOException e) when (e.HResult == wouldBlock)
             {
                 if (waits == 0)
                     say($"waiting for another program that downloads {file.Name}");

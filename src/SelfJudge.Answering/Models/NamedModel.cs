@@ -82,7 +82,7 @@ internal static class NamedModel
 
     private static SubmittedModel ResolveModel(string? named, string? dialogueTemplate, string? judgeTemplate, string? option)
     {
-        dialogueTemplate = NamedTemplates.ParseTemplate(dialogueTemplate);
+        dialogueTemplate = dialogueTemplate == ModelFolder.IdsOnly ? dialogueTemplate : NamedTemplates.ParseTemplate(dialogueTemplate);
         judgeTemplate = judgeTemplate is null ? null : NamedTemplates.ParseJudgeTemplate(judgeTemplate, "--judge-template");
         var path = LocalPaths.OfModel(named ?? NewestRun());
         return File.Exists(Path.Combine(path, "config.json")) || AdapterFolder.IsAdapter(path)
@@ -123,7 +123,7 @@ internal static class NamedModel
                 template));
         chain.Add(new ModelReference($"submit/{folder}", folder, null, baseModel is null ? null : chain[0].Id, template));
         return new SubmittedModel(folder, chain,
-            [judgeTemplate ?? (ModelFolder.ReadTokenizer(baseModel ?? folder) is WordLevelTokenizer ? JudgeTemplate.World
-            : JudgeTemplate.HhHelpful).Name], new SamplingOptions());
+            [judgeTemplate ?? (template != ModelFolder.IdsOnly && ModelFolder.ReadTokenizer(baseModel ?? folder) is WordLevelTokenizer
+                ? JudgeTemplate.World : JudgeTemplate.HhHelpful).Name], new SamplingOptions());
     }
 }

@@ -84,7 +84,7 @@ public static class AdapterFolder
             throw new InvalidDataException($"{folder} holds no {WeightsFile}"
                 + (File.Exists(Path.Combine(folder, "adapter_model.bin"))
                     ? "; adapter_model.bin is not supported: save the adapter with safe_serialization=True" : ""));
-        var tensors = CheckpointTensors.OfFile(path);
+        var tensors = SafeTensorsCheckpoint.OfFile(path);
         try
         {
             tensors.Check(ParameterLayout.Of(model, config), _ => false);

@@ -47,7 +47,7 @@ internal static class ModelConfigFile
         var family = Architecture.All.FirstOrDefault(f => f.ModelType == type)
             ?? throw new InvalidDataException(
                 $"model_type is {type ?? "missing"}; supported are {string.Join(", ", Architecture.All.Select(f => f.ModelType))}");
-        CheckQuantization(json);
+        QuantizationKeys.Check(json);
         var isClassifier = ArchitectureOf(json, family).EndsWith(SequenceClassification, StringComparison.Ordinal);
         var attentionBias = json.Value<bool>("attention_bias") ?? false;
         if (attentionBias && family.QkvBias == Presence.Never)
@@ -92,17 +92,6 @@ internal static class ModelConfigFile
             EosTokenIds = ParseEos(json, Dimension(json, "vocab_size")),
             InitializerRange = NotNegative(json.Value<float>("initializer_range") ?? 0.02f, "initializer_range"),
         }));
-    }
-
-    private static void CheckQuantization(JsonObject json)
-    {
-        const string Instead = "which is not supported: use the model's F32, F16 or BF16 files";
-        if (json["quantization"] is { } mlx)
-            throw new InvalidDataException($"the weights are quantized by MLX (quantization: {JsonFile.Shown(mlx)}), {Instead}");
-        if (json["quantization_config"] is { } quantization)
-            throw new InvalidDataException(
-                $"the weights are quantized (quantization_config: "
-                + $"{(quantization as JsonObject)?["quant_method"]?.ToJsonString() ?? "of no named method"}), {Instead}");
     }
 
     // The class that the model was saved as; a language model where none is named.

@@ -52,6 +52,7 @@ public static class ModelConversion
     private static void WriteConfig(string model, DecoderConfig config, bool bf16, string folder)
     {
         var json = JsonFile.Read(Path.Combine(model, "config.json"), j => j);
+        json.Remove(QuantizationKeys.Key);
         json["architectures"] ??= new JsonArray(ModelConfigFile.ClassOf(config));
         if (json.ContainsKey("tie_word_embeddings"))
             json["tie_word_embeddings"] = config.TieWordEmbeddings;

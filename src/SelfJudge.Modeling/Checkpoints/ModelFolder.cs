@@ -1,6 +1,7 @@
 using System.Text.Json;
 using SelfJudge.Modeling.Decoders;
 using SelfJudge.Modeling.Files;
+using SelfJudge.Modeling.Kernels.Cpu;
 using SelfJudge.Modeling.Tensors;
 using SelfJudge.Modeling.Tokenizers;
 using SelfJudge.Preferences.Templates;
@@ -8,9 +9,13 @@ using static TorchSharp.torch;
 
 namespace SelfJudge.Modeling.Checkpoints;
 
-/// <summary>A Hugging Face model folder: <c>config.json</c>, safetensors weights whole or in shards, tokenizer files.</summary>
+/// <summary>A Hugging Face model folder: <c>config.json</c>, safetensors weights whole or in shards or one GGUF file, tokenizer
+/// files.</summary>
 public static class ModelFolder
 {
+    /// <summary>Stands for the dialogue template of a model that is given token ids only, and so needs no tokenizer.</summary>
+    public const string IdsOnly = "ids only";
+
     private const string ConfigFile = "config.json";
     private const string WeightsFile = "model.safetensors";
     private const string GenerationFile = "generation_config.json";
@@ -24,7 +29,7 @@ public static class ModelFolder
         if (!File.Exists(path))
             throw new InvalidDataException($"{folder} is not a model folder: it has no {ConfigFile}"
                 + (Directory.Exists(folder) && Directory.EnumerateFiles(folder, "*.gguf").Any()
-                    ? ", and GGUF files are not supported: use the model's Hugging Face folder with safetensors" : ""));
+                    ? "; name the GGUF file in it instead" : ""));
         var config = JsonFile.Read(path, ModelConfigFile.Parse);
         if (config.TieWordEmbeddings && HasOwnHead(folder))
             config = config with { TieWordEmbeddings = false };
@@ -45,7 +50,8 @@ public static class ModelFolder
     /// <exception cref="InvalidDataException">They do not; the message names what.</exception>
     public static void Check(string folder, string dialogue)
     {
-        _ = ReadEncoder(folder, dialogue);
+        if (dialogue != IdsOnly)
+            _ = ReadEncoder(folder, dialogue);
         CheckWeights(folder, ReadConfig(folder));
     }
 
@@ -68,12 +74,17 @@ public static class ModelFolder
     }
 
     /// <summary>Reads weights onto a device, straight from the memory map into their place, or into a narrower type by way of a small
-    /// block.</summary>
+    /// block. Quantized weights are dequantized.</summary>
     /// <exception cref="InvalidDataException">As <see cref="CheckWeights"/>; or a weight is not finite.</exception>
-    public static DecoderWeights ReadWeights(string folder, DecoderConfig config, Device device, ScalarType type = ScalarType.Float32)
+    public static DecoderWeights ReadWeights(string folder, DecoderConfig config, Device device, ScalarType type = ScalarType.Float32) =>
+        ReadWeights(folder, config, device, type, keepsQuantized: false);
+
+    /// <param name="keepsQuantized">Whether quantized matrices stay so, for the CPU's kernels.</param>
+    internal static DecoderWeights ReadWeights(string folder, DecoderConfig config, Device device, ScalarType type, bool keepsQuantized)
     {
         using var tensors = OpenWeights(folder, config);
-        var weights = new DecoderWeights(config, device, type);
+        var quantized = (keepsQuantized ? tensors.Quantized(config) : []).Keys.ToDictionary(name => name, tensors.ReadQuantized);
+        var weights = new DecoderWeights(config, device, type, quantized);
         try
         {
             tensors.ReadInto(weights.Buffer);
@@ -86,10 +97,29 @@ public static class ModelFolder
         }
     }
 
+    /// <summary>The matrices that a CPU keeps quantized; null where there are none, or where the folder has no weights.</summary>
+    /// <exception cref="InvalidDataException">As <see cref="CheckWeights"/>.</exception>
+    public static QuantizedSize? FindQuantized(string folder, DecoderConfig config)
+    {
+        if (GgufIn(folder) is null
+            && !(SafeTensorsCheckpoint.IsIn(folder) && JsonFile.Read(Path.Combine(folder, ConfigFile), json =>
+                json[QuantizationKeys.Key] is not null)))
+            return null;
+        using var tensors = OpenWeights(folder, config);
+        return tensors.Quantized(config) is { Count: > 0 } found
+            ? new QuantizedSize(found.Keys.ToHashSet(), found.Values.Sum(m => (long)m.Rows * m.Columns),
+                found.Values.Sum(QuantizedMatrix.BytesOf))
+            : null;
+    }
+
+    /// <summary>The file that holds a folder's weights, if that is a GGUF file. Safetensors come first.</summary>
+    public static string? GgufIn(string folder) => Directory.Exists(folder) && !SafeTensorsCheckpoint.IsIn(folder)
+        && Directory.GetFiles(folder, "*.gguf") is [var only] ? only : null;
+
     /// <summary>The weights as <see cref="CheckWeights"/> found them in order, to be read.</summary>
     internal static CheckpointTensors OpenWeights(string folder, DecoderConfig config)
     {
-        var tensors = CheckpointTensors.OfModel(folder);
+        var tensors = GgufIn(folder) is { } file ? GgufCheckpoint.Open(file, config) : SafeTensorsCheckpoint.OfModel(folder);
         try
         {
             // Older checkpoints hold the rotary frequencies, which follow from the configuration; tied ones may hold the embedding twice.
@@ -211,7 +241,7 @@ public static class ModelFolder
     {
         try
         {
-            using var tensors = CheckpointTensors.OfModel(folder);
+            using var tensors = SafeTensorsCheckpoint.OfModel(folder);
             return tensors.Differ(TensorNames.Head, TensorNames.Embedding);
         }
         catch (InvalidDataException)

@@ -8,7 +8,7 @@ namespace SelfJudge.Modeling.Decoders;
 /// A decoder: an embedding, layers of blocks, a final norm and a head; base weights and, where given, an adapter beside them. The
 /// gradient is written out by hand next to the forward pass: it keeps what it needs and nothing else, adds straight into the gradient
 /// buffer, and leaves no graph of temporaries to the collector. Activations, gradients and adapters are float32; base weights that are
-/// not trained may be held in bfloat16. Shapes: T packed tokens, D hidden size. All calls happen inside a dispose scope, on one thread
+/// not trained may be bfloat16 or quantized. Shapes: T packed tokens, D hidden size. All calls happen inside a dispose scope, on one thread
 /// at a time per scope.
 /// </summary>
 /// <param name="positions">The longest sequence, where that is to be other than the configuration's.</param>
@@ -105,7 +105,7 @@ public sealed class DecoderModel(DecoderWeights weights, LoraAdapter? adapter, I
     {
         // The largest first, each to the worker that has least: of most models the head is as large as all layers together.
         var loads = new long[workers];
-        foreach (var matrix in Matrices.OrderByDescending(m => m.Weight.NumberOfElements))
+        foreach (var matrix in Matrices.Where(m => m.Quantized is null).OrderByDescending(m => m.Weight.NumberOfElements))
         {
             var least = Array.IndexOf(loads, loads.Min());
             loads[least] += matrix.Weight.NumberOfElements;
@@ -197,6 +197,8 @@ public sealed class DecoderModel(DecoderWeights weights, LoraAdapter? adapter, I
 
     private Tensor Embed(int[] tokens)
     {
+        if (Weights.EmbeddingMatrix.Quantized is { } table)
+            return table.Embed(tokens);
         if (!Weights.IsNarrow)
             return Kernels.Embed(Weights.Embedding, tokens);
         IndexCheck.Rows(tokens, Config.VocabSize, "token");

@@ -1,4 +1,5 @@
 using SelfJudge.Modeling.Kernels;
+using SelfJudge.Modeling.Kernels.Cpu;
 using SelfJudge.Modeling.Tensors;
 using SelfJudge.Preferences.Randomness;
 using static TorchSharp.torch;
@@ -12,33 +13,42 @@ public sealed class DecoderWeights : IDisposable
     private readonly Dictionary<string, Tensor> _norms;
 
     public DecoderWeights(DecoderConfig config, Device device, ScalarType type = ScalarType.Float32)
-        : this(config, new FlatBuffer(ParameterLayout.Of(config), device, type))
+        : this(config, device, type, [])
     {
     }
 
-    private DecoderWeights(DecoderConfig config, FlatBuffer buffer)
+    /// <param name="quantized">The matrices that are not in the buffer, by name.</param>
+    internal DecoderWeights(DecoderConfig config, Device device, ScalarType type, Dictionary<string, QuantizedMatrix> quantized)
     {
-        Config = config;
-        Buffer = buffer;
-        IsNarrow = buffer.Flat.dtype != ScalarType.Float32;
-        Embedding = buffer.View(TensorNames.Embedding);
+        var buffer = new FlatBuffer(ParameterLayout.Of(config).Without(quantized.ContainsKey), device, type);
+        WeightMatrix Matrix(string[] names, int rows) =>
+            quantized.ContainsKey(names[0]) ? new(new QuantizedWeights([.. names.Select(name => quantized[name])]))
+                : new(buffer.View(names[0], rows));
+        (Config, Buffer, QuantizedBytes) = (config, buffer, quantized.Values.Sum(matrix => matrix.Bytes));
+        IsNarrow = type != ScalarType.Float32;
+        EmbeddingMatrix = Matrix([TensorNames.Embedding], config.VocabSize);
         Layers = Layer.All(config);
         _linears = Layers.SelectMany(layer => layer.Linears).ToDictionary(linear => linear.Name, linear => (
-            new WeightMatrix(buffer.View(TensorNames.Matrix(linear.Layer, linear.Parts[0]), linear.Outputs)),
+            Matrix(linear.MatrixNames, linear.Outputs),
             linear.HasBias ? buffer.View(TensorNames.Bias(linear.Layer, linear.Parts[0]), linear.Outputs) : null));
         _norms = buffer.Layout.Parameters.Where(p => p.Role == ParameterRole.Norm).ToDictionary(p => p.Name, p => buffer.View(p.Name));
         Score = config.ScalarHead ? buffer.View(TensorNames.Score) : null;
-        Head = new WeightMatrix(config.TieWordEmbeddings ? Embedding : buffer.View(TensorNames.Head));
+        Head = config.TieWordEmbeddings ? EmbeddingMatrix : Matrix([TensorNames.Head], config.VocabSize);
     }
 
     public DecoderConfig Config { get; }
+
+    /// <summary>All weights but the quantized matrices.</summary>
     public FlatBuffer Buffer { get; }
+
+    /// <summary>Whether some matrices are held quantized: then only an adapter can be trained.</summary>
+    public bool IsQuantized => QuantizedBytes > 0;
 
     /// <summary>Whether they are held in fewer bits than float32: then they can be computed with, and not be trained.</summary>
     public bool IsNarrow { get; }
 
     /// <summary>[vocab, hidden]</summary>
-    public Tensor Embedding { get; }
+    public Tensor Embedding => EmbeddingMatrix.Weight;
 
     /// <summary>The norm after the last layer: [hidden].</summary>
     public Tensor Norm => _norms[TensorNames.FinalNorm];
@@ -49,6 +59,8 @@ public sealed class DecoderWeights : IDisposable
     /// <summary>[vocab, hidden]; the embedding itself where the two are tied.</summary>
     public WeightMatrix Head { get; }
 
+    internal WeightMatrix EmbeddingMatrix { get; }
+    internal long QuantizedBytes { get; }
     internal IReadOnlyList<Layer> Layers { get; }
 
     /// <summary>The fused matrices of all layers.</summary>
@@ -84,14 +96,14 @@ public sealed class DecoderWeights : IDisposable
     }
 
     /// <summary>A zero buffer of the same shape, for gradients.</summary>
-    public DecoderWeights NewLike() => new(Config, Buffer.NewLike());
+    public DecoderWeights NewLike() => new(Config, Buffer.Flat.device, Buffer.Flat.dtype);
 
     /// <summary>A copy with weights of its own, in another type if one is named.</summary>
     public DecoderWeights Clone(ScalarType? type = null)
     {
         var copy = type is { } other ? new DecoderWeights(Config, Buffer.Flat.device, other) : NewLike();
         using var scope = Ops.Scope();
-        Ops.CopyInto(copy.Buffer.Flat, Buffer.Flat);
+        Ops.CopyInto(copy.Buffer.Flat, Whole);
         return copy;
     }
 
@@ -102,9 +114,12 @@ public sealed class DecoderWeights : IDisposable
             return Clone(ScalarType.Float32);
         var copy = new DecoderWeights(Config with { ScalarHead = true }, Buffer.Flat.device);
         using var scope = Ops.Scope();
-        Ops.CopyInto(copy.Buffer.Flat.narrow(0, 0, Buffer.Layout.Size), Buffer.Flat); // the head is the layout's last
+        Ops.CopyInto(copy.Buffer.Flat.narrow(0, 0, Buffer.Layout.Size), Whole); // the head is the layout's last
         return copy;
     }
 
     public void Dispose() => Buffer.Dispose();
+
+    private Tensor Whole => !IsQuantized ? Buffer.Flat
+        : throw new ArgumentException("quantized weights cannot be trained themselves: train an adapter on them");
 }

@@ -57,6 +57,15 @@ public sealed class ParameterLayout
         return layout;
     }
 
+    /// <summary>The layout of a buffer for the other parameters.</summary>
+    internal ParameterLayout Without(Predicate<string> isLeftOut)
+    {
+        var layout = new ParameterLayout();
+        foreach (var p in _parameters.Where(p => !isLeftOut(p.Name)))
+            layout.Add(p.Name, p.Role, p.Shape);
+        return layout;
+    }
+
     /// <summary>The stretches of the buffer to which weight decay applies, neighbours merged.</summary>
     public IReadOnlyList<(long Start, long Length)> DecayRanges()
     {

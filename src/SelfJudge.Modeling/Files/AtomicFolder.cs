@@ -22,7 +22,7 @@ public static class AtomicFolder
         {
             write(temporary);
             // All files first, then to disk together: a file system commits what is there once, not once per file.
-            foreach (var file in Directory.GetFiles(temporary, "*", SearchOption.AllDirectories))
+            foreach (var file in Directory.GetFiles(temporary, "*", SearchOption.AllDirectories).Where(IsNoLink))
                 SyncFile(file);
             Sync(temporary);
             if (Directory.Exists(folder))
@@ -114,6 +114,8 @@ public static class AtomicFolder
     public static bool IsTemporary(string path) => Path.GetFileName(path).StartsWith(TemporaryPrefix, StringComparison.Ordinal);
 
     // Processes on several machines, which may have the same number, can write the same file at once.
+    private static bool IsNoLink(string file) => new FileInfo(file).LinkTarget is null;
+
     private static string TemporaryFor(string path) => Path.Combine(Path.GetDirectoryName(Path.GetFullPath(path))!,
         $"{TemporaryPrefix}{Path.GetFileName(path)}-{Path.GetRandomFileName()}");
 

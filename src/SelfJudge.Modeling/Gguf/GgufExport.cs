@@ -33,6 +33,11 @@ public static class GgufExport
             keys.Add("tokenizer.chat_template", template.Source);
         using var weights = ModelFolder.OpenWeights(model, config);
         var tensors = GgufTensors.Of(config, family, AdapterDeltas.Sources(weights, config, adapter is null ? null : new(adapter, config)));
-        AtomicFolder.WriteFile(target, file => GgufFile.Write(file, keys, [.. tensors.Select(t => (t, GgufTensors.TypeOf(t, type)))]));
+        AtomicFolder.WriteFile(target, file => GgufFile.Write(file, keys, [.. tensors.Select(t => (t, TypeOf(t, type)))]));
     }
+
+    // Vectors and routers stay in float32. A matrix whose rows are not whole blocks cannot be quantized.
+    private static GgufType TypeOf(TensorSource tensor, GgufType asked) =>
+        tensor.Shape.Length == 1 || tensor.Name.Contains(GgufTensors.Router, StringComparison.Ordinal) ? GgufType.F32
+        : asked == GgufType.Q8 && tensor.Shape[^1] % GgufFile.QuantizationBlock != 0 ? GgufType.Bf16 : asked;
 }

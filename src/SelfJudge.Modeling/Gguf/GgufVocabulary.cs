@@ -26,6 +26,21 @@ internal sealed record GgufVocabulary(IReadOnlyList<SentencePiece> Pieces, strin
             false)] = "gpt-4o",
     };
 
+    /// <summary>The way to split that llama.cpp has under a name; null for one that is not supported.</summary>
+    public static (string Steps, bool IgnoresMerges)? StepsOf(string? splitter)
+    {
+        var name = splitter switch
+        {
+            "llama3" or "llama-v3" => "llama-bpe",
+            "smaug-bpe" => "dbrx",
+            "olmo" => "gpt-2",
+            "starcoder" or "refact" => "smollm",
+            "deepseek-r1-qwen" => "qwen2",
+            _ => splitter,
+        };
+        return Splitters.ContainsValue(name ?? "") ? Splitters.Single(known => known.Value == name).Key : null;
+    }
+
     /// <exception cref="InvalidDataException">llama.cpp would tokenize differently.</exception>
     public static IEnumerable<(string Key, object Value)> Keys(string folder, DecoderConfig config)
     {

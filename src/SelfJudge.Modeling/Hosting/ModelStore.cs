@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using SelfJudge.Modeling.Checkpoints;
 using SelfJudge.Modeling.Decoders;
+using SelfJudge.Modeling.Kernels.Cpu;
 using SelfJudge.Modeling.Learning;
 using SelfJudge.Modeling.Native;
 using SelfJudge.Modeling.Sampling;
@@ -194,13 +195,17 @@ internal sealed class ModelStore(ModelHostOptions options, HostDevice device, Ti
                     : DialogueTemplate.ByName(named));
         }
         var config = ModelFolder.ReadConfig(folder);
-        var text = ModelFolder.ReadTokenizer(folder, config);
-        var dialogue = ModelFolder.ReadDialogue(folder, text, named, source.Date ?? time.GetLocalNow());
+        var isIdsOnly = named == ModelFolder.IdsOnly;
+        var text = isIdsOnly ? new WordLevelTokenizer([WordLevelTokenizer.EndOfText, WordLevelTokenizer.Unknown], [])
+            : ModelFolder.ReadTokenizer(folder, config);
+        var dialogue = isIdsOnly ? DialogueTemplate.Plain with { Name = named }
+            : ModelFolder.ReadDialogue(folder, text, named, source.Date ?? time.GetLocalNow());
         // Sampling stops at whatever may end an answer: the configuration's tokens, and the template's.
         var ending = new PromptEncoder(text, dialogue, config.MaxPositionEmbeddings).EosToken;
         var ends = config.EosTokenIds.Union(ModelFolder.ReadGenerationEos(folder)).Append(ending).Distinct();
         config = config with { EosTokenIds = [.. ends] };
-        var weights = ModelFolder.ReadWeights(folder, config, device.Torch, device.FrozenType);
+        var weights = ModelFolder.ReadWeights(folder, config, device.Torch, device.FrozenType,
+            keepsQuantized: device.Kernels is CpuKernels);
         return NewModel(id, new SharedWeights(weights), null, text, dialogue);
     }
 

@@ -8,11 +8,32 @@ internal interface IPreparedMatrix : IDisposable
     long Bytes { get; }
 }
 
-/// <summary>A matrix W [outputs, inputs] by which activations are multiplied, and what its kernels have made ready for that.</summary>
-public sealed class WeightMatrix(Tensor weight)
+/// <summary>A quantized matrix, in the form that its kernels compute with.</summary>
+internal interface IQuantizedWeights
 {
+    int Outputs { get; }
+
+    /// <summary>The rows [ids, inputs] of an embedding.</summary>
+    Tensor Embed(int[] ids);
+}
+
+/// <summary>A matrix W [outputs, inputs] by which activations are multiplied, and what its kernels have made ready for that.</summary>
+public sealed class WeightMatrix
+{
+    private readonly Tensor? _weight;
+
+    public WeightMatrix(Tensor weight) => _weight = weight;
+
+    internal WeightMatrix(IQuantizedWeights quantized) => Quantized = quantized;
+
     /// <summary>[outputs, inputs], float32 or, where it is frozen, bfloat16.</summary>
-    public Tensor Weight { get; } = weight;
+    /// <exception cref="InvalidOperationException">It is held quantized, which only the CPU's kernels compute with.</exception>
+    public Tensor Weight => _weight ?? throw new InvalidOperationException("the matrix is quantized, and has no tensor");
+
+    /// <summary>Null where it has a tensor.</summary>
+    internal IQuantizedWeights? Quantized { get; }
+
+    internal long Outputs => Quantized?.Outputs ?? Weight.size(0);
 
     /// <summary>Made by <see cref="IKernels.Prepare"/>; null where nothing is kept. It holds the weights as they were then.</summary>
     internal IPreparedMatrix? Prepared { get; set; }

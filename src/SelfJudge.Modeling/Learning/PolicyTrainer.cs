@@ -18,7 +18,7 @@ public sealed class PolicyTrainer : IDisposable
     /// <param name="reference">What objectives compare with; null where none needs it.</param>
     public PolicyTrainer(DecoderModel policy, DecoderModel? reference, WorkerPool workers, OptimizerOptions options)
     {
-        if (policy.Adapter is null && policy.Weights.IsNarrow)
+        if (policy.Adapter is null && (policy.Weights.IsNarrow || policy.Weights.IsQuantized))
             throw new ArgumentException("weights held in fewer bits than float32 cannot be trained: "
                 + "steps are smaller than their rounding");
         (_policy, _hasReference, _workers, _options) = (policy, reference is not null, workers.Count, options);

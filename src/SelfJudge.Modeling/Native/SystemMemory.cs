@@ -1,6 +1,6 @@
 namespace SelfJudge.Modeling.Native;
 
-/// <summary>Memory as Linux counts it. Every figure is null where the system does not say.</summary>
+/// <summary>Memory as Linux counts it, and elsewhere as the garbage collector last saw it. Null where the system does not say.</summary>
 public static class SystemMemory
 {
     private static readonly string[] ContainerLimits = ["/sys/fs/cgroup/memory.max", "/sys/fs/cgroup/memory/memory.limit_in_bytes"];
@@ -8,12 +8,12 @@ public static class SystemMemory
     /// <summary>Bytes that this process can still take, by the machine's memory and its container's limit.</summary>
     public static long? Available => ContainerLimits.Where(File.Exists)
         .Select(file => long.TryParse(File.ReadAllText(file), out var limit) ? limit - OfProcess("RssAnon:") : null)
-        .Append(Read("/proc/meminfo", "MemAvailable:")).Min();
+        .Append(Read("/proc/meminfo", "MemAvailable:") ?? Total - GC.GetGCMemoryInfo().MemoryLoadBytes).Min();
 
     /// <summary>Bytes of the machine, or of its container's limit where that is less.</summary>
     public static long? Total => ContainerLimits.Where(File.Exists)
         .Select(file => long.TryParse(File.ReadAllText(file), out var limit) ? limit : (long?)null)
-        .Append(Read("/proc/meminfo", "MemTotal:")).Min();
+        .Append(Read("/proc/meminfo", "MemTotal:") ?? GC.GetGCMemoryInfo().TotalAvailableMemoryBytes).Min();
 
     /// <summary>The bytes of a line of this process's status.</summary>
     public static long? OfProcess(string key) => Read("/proc/self/status", key);

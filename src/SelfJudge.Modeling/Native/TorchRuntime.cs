@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using SelfJudge.Modeling.Files;
 using TorchSharp;
 
 namespace SelfJudge.Modeling.Native;
@@ -12,6 +13,7 @@ public static class TorchRuntime
 {
     private const string TorchSharpLibrary = "libLibTorchSharp.so";
     private const string CudaLibrary = "libtorch_cuda.so";
+    private const string HomebrewOpenMp = "/opt/homebrew/opt/libomp/lib/libomp.dylib";
     private const string UnusedVersion = "GLIBCXX_3.4.32";
 
     // In the order in which they need each other. The name of the OpenMP library carries a hash.
@@ -21,6 +23,9 @@ public static class TorchRuntime
 
     /// <summary>Whether LibTorch came with its CUDA libraries (<c>-p:TorchBackend=cuda</c>). Loads nothing.</summary>
     public static bool IsCudaBuild { get; } = OperatingSystem.IsLinux() && File.Exists(Path.Combine(NativeFolder(), CudaLibrary));
+
+    /// <summary>Why LibTorch cannot be loaded on this machine, as far as that is known without trying; null if nothing is.</summary>
+    public static string? Problem => ProblemOf(OperatingSystem.IsMacOS(), RuntimeInformation.ProcessArchitecture, File.Exists);
 
     /// <summary>
     /// Loads LibTorch once; later calls do nothing. Every CPU worker has one intra-op thread: several workers over
@@ -50,8 +55,15 @@ public static class TorchRuntime
 #pragma warning restore RS0030
     }
 
+    internal static string? ProblemOf(bool isMac, Architecture processor, Predicate<string> exists) =>
+        processor != (isMac ? Architecture.Arm64 : Architecture.X64)
+            ? "TorchSharp has native libraries for Linux x64, Windows x64 and macOS arm64 only: use --cluster with a silo on one of these"
+        : isMac && !exists(HomebrewOpenMp) ? $"LibTorch needs {HomebrewOpenMp}: run 'brew install libomp'" : null;
+
     private static void Load()
     {
+        if (Problem is { } problem)
+            throw new DllNotFoundException(problem);
         NativeHeap.KeepFreed();
         if (OperatingSystem.IsLinux())
             LoadOnLinux(NativeFolder(), PatchFolder());
@@ -108,24 +120,5 @@ public static class TorchRuntime
         ? AppContext.BaseDirectory
         : Path.Combine(AppContext.BaseDirectory, "runtimes", "linux-x64", "native");
 
-    private static string PatchFolder()
-    {
-        var version = typeof(torch).Assembly.GetName().Version;
-        var home = Environment.GetFolderPath(Environment.SpecialFolder.LocalApplicationData, Environment.SpecialFolderOption.DoNotVerify);
-        var root = home.Length > 0 && IsWritable(home) ? home : Path.Combine(Path.GetTempPath(), Environment.UserName);
-        return Path.Combine(root, "SelfJudge.Actors", $"torchsharp-{version}");
-    }
-
-    private static bool IsWritable(string folder)
-    {
-        try
-        {
-            Directory.CreateDirectory(Path.Combine(folder, "SelfJudge.Actors"));
-            return true;
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            return false;
-        }
-    }
+    private static string PatchFolder() => OwnData.Folder($"torchsharp-{typeof(torch).Assembly.GetName().Version}");
 }

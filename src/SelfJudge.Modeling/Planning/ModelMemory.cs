@@ -1,3 +1,4 @@
+using SelfJudge.Modeling.Checkpoints;
 using SelfJudge.Modeling.Decoders;
 using SelfJudge.Modeling.Kernels;
 using SelfJudge.Modeling.Kernels.Cpu;
@@ -47,17 +48,20 @@ public static class ModelMemory
         Math.Min(tokens, maxBytes / KeyValueCache(config, 1, 1)) * KeyValueCache(config, 1, 1);
 
     /// <summary>Bytes of the packed copies that a CPU generates with: of the adapter's matrices, and of the layers' and the head's, which
-    /// are in bfloat16 where <paramref name="isNarrow"/>.</summary>
-    public static long Packed(DecoderConfig config, LoraConfig? lora, bool isNarrow)
+    /// are in bfloat16 where <paramref name="isNarrow"/>. Quantized matrices need no copy.</summary>
+    public static long Packed(DecoderConfig config, LoraConfig? lora, bool isNarrow, QuantizedSize? quantized = null)
     {
+        long Frozen(string name, int inputs, int outputs) =>
+            quantized?.Names.Contains(name) == true ? 0 : PackedMatrix.BytesOf(inputs, outputs, isNarrow);
         long Adapted(int i, Projection p)
         {
             var rank = lora!.RankOf(i, p);
             return PackedMatrix.BytesOf(p.Inputs, rank) + PackedMatrix.BytesOf(rank, p.Outputs);
         }
         lora = lora?.For(config);
-        return PackedMatrix.BytesOf(config.HiddenSize, config.VocabSize, isNarrow) + Layer.All(config).SelectMany(layer => layer.Linears)
-            .Sum(linear => PackedMatrix.BytesOf(linear.Inputs, linear.Outputs, isNarrow) + Targets(linear, lora).Sum(p =>
+        return Frozen(config.TieWordEmbeddings ? TensorNames.Embedding : TensorNames.Head, config.HiddenSize, config.VocabSize)
+            + Layer.All(config).SelectMany(layer => layer.Linears)
+            .Sum(linear => Frozen(linear.MatrixNames[0], linear.Inputs, linear.Outputs) + Targets(linear, lora).Sum(p =>
                 Adapted(linear.Layer, p)));
     }
 

@@ -1,3 +1,4 @@
+using SelfJudge.Modeling.Checkpoints;
 using SelfJudge.Modeling.Decoders;
 using SelfJudge.Modeling.Hosting;
 using SelfJudge.Modeling.Workers;
@@ -14,6 +15,9 @@ public sealed record StageLoad
 
     /// <summary>Bytes of an element of the frozen base weights: 4 for float32, 2 for bfloat16. What is trained is float32.</summary>
     public int FrozenBytes { get; init; } = 4;
+
+    /// <summary>The base weights that are held quantized; null where none are.</summary>
+    public QuantizedSize? Quantized { get; init; }
 
     /// <summary>Whether the device is a CPU, which packs the matrices that it generates with.</summary>
     public bool IsCpu { get; init; }
@@ -73,7 +77,8 @@ public static class StageMemory
         var trained = ModelMemory.FloatBytes * load.TrainedParameters;
         return
         [
-            new(Base, load.FrozenBytes * ModelMemory.Parameters(load.Config)),
+            new(Base, load.FrozenBytes * (ModelMemory.Parameters(load.Config) - (load.Quantized?.Parameters ?? 0)) + (load.Quantized?.Bytes
+                ?? 0)),
             new(load.Lora is null ? Policy : Adapter, trained),
             new(Gradients, load.Workers * trained),
             new(Optimizer, 2 * trained),
@@ -124,7 +129,8 @@ public static class StageMemory
             batches.Sum(t => ModelMemory.Forward(load.Config, load.Lora, t)));
 
     private static long PackedBytes(StageLoad load) => load.IsCpu && load.Prompts.Count > 0
-        ? ModelMemory.Packed(load.Config, load.Lora, isNarrow: load.Lora is not null && load.FrozenBytes < ModelMemory.FloatBytes) : 0;
+        ? ModelMemory.Packed(load.Config, load.Lora, isNarrow: load.Lora is not null && load.FrozenBytes < ModelMemory.FloatBytes,
+            load.Quantized) : 0;
 
     private static long PrefixBytes(StageLoad load) =>
         load.IsCpu ? ModelMemory.PrefixCache(load.Config, load.Judged.Sum(n => (long)n), load.PrefixCacheBytes) : 0;

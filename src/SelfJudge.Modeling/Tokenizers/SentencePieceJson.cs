@@ -26,12 +26,24 @@ internal static class SentencePieceJson
             return null;
         var special = pieces.Index().Where(p => p.Item.Type is PieceType.Control or PieceType.Unknown)
             .Select(p => new AddedToken(p.Item.Text, p.Index, IsSpecial: true));
+        var json = Render(pieces, ids, normalizer);
+        json["added_tokens"] = AddedTokens(special.Concat(settings.Added).DistinctBy(t => t.Id).OrderBy(t => t.Id));
+        json["post_processor"] = Template(tokenizer);
+        return json;
+    }
+
+    public static JsonArray AddedTokens(IEnumerable<AddedToken> tokens) => new([.. tokens.Select(Added)]);
+
+    /// <summary>The same for the pieces of a BPE model alone, without added tokens.</summary>
+    public static JsonObject Render(IReadOnlyList<SentencePiece> pieces, Dictionary<string, int> ids, SentencePieceNormalizer normalizer)
+    {
+        List<SentencePiece> text = [.. pieces.Where(p => p.Type == PieceType.Normal)];
         return new JsonObject
         {
             ["version"] = "1.0",
             ["truncation"] = null,
             ["padding"] = null,
-            ["added_tokens"] = new JsonArray([.. special.Concat(settings.Added).DistinctBy(t => t.Id).OrderBy(t => t.Id).Select(Added)]),
+            ["added_tokens"] = null,
             ["normalizer"] = Steps("normalizers",
                 [.. normalizer.RemovesExtra ? [Replace("Regex", $@"\A +|[ {Space}]+\z", ""), Replace("Regex", " +", " ")]
                     : Array.Empty<JsonObject>(),
@@ -39,7 +51,7 @@ internal static class SentencePieceJson
                     : Array.Empty<JsonObject>(),
                     Replace("String", " ", Space)]),
             ["pre_tokenizer"] = null,
-            ["post_processor"] = Template(tokenizer),
+            ["post_processor"] = null,
             ["decoder"] = Steps("decoders",
                 [Replace("String", Space, " "), new JsonObject { ["type"] = "ByteFallback" }, new JsonObject { ["type"] = "Fuse" },
                     .. normalizer.AddsDummyPrefix

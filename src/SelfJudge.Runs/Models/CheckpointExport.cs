@@ -39,6 +39,6 @@ public static partial class CheckpointExport
         return target;
     }
 
-    [GeneratedRegex(@"^(?<run>(.*/)?)checkpoints/step-(?<step>[0-9]{1,15})(\.safetensors|/)?$")]
+    [GeneratedRegex(@"^(?<run>(.*[/\\])?)checkpoints[/\\]step-(?<step>[0-9]{1,15})(\.safetensors|/)?$")]
     private static partial Regex Checkpoint();
 }

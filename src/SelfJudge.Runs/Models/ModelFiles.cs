@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using SelfJudge.Modeling.Checkpoints;
 
 namespace SelfJudge.Runs.Models;
 
@@ -53,8 +54,9 @@ public sealed record ModelFiles(IReadOnlyDictionary<string, string> Hashes, long
     /// <summary>The SHA-256 of a file.</summary>
     public static string HashOf(string file) => Read(file).Hash;
 
-    private static List<string> NamesIn(string folder) => [.. Directory.GetFiles(folder).Select(f => Path.GetFileName(f))
-        .Where(n => Kinds.Contains(Path.GetExtension(n)) && !n.StartsWith("consolidated.", StringComparison.Ordinal))];
+    private static List<string> NamesIn(string folder) => [.. Directory.GetFiles(folder).Where(f => Kinds.Contains(Path.GetExtension(f)))
+        .Append(ModelFolder.GgufIn(folder)).Select(Path.GetFileName).OfType<string>()
+        .Where(name => !name.StartsWith("consolidated.", StringComparison.Ordinal))];
 
     private static (string Hash, long Length) Read(string file)
     {

@@ -38,6 +38,8 @@ public sealed class RunPlanner(Recipe recipe, TrainingData? data, PlanTarget tar
     private const int TypicalSteps = 3;
 
     private readonly DecoderConfig _config = ConfigOf(recipe);
+    private readonly QuantizedSize? _quantized =
+        target.IsCpu && recipe.Model.Path is { } folder ? ModelFolder.FindQuantized(folder, ConfigOf(recipe)) : null;
     private readonly List<string> _notes = [];
     private readonly List<MemoryItem> _earlier = []; // what earlier stages leave in memory
 
@@ -77,7 +79,8 @@ public sealed class RunPlanner(Recipe recipe, TrainingData? data, PlanTarget tar
             Model = recipe.Model.Path,
             Parameters = ModelMemory.Parameters(_config),
             Device = target.Device,
-            Dtype = target.Host.Dtype == WeightDtype.Rounded ? $"bfloat16, {WeightDtypes.Rounding}" : target.FrozenBytes == 2 ? "bfloat16"
+            Dtype = _quantized is { } held ? $"quantized, {8.0 * held.Bytes / held.Parameters:0.#} bits a weight"
+                : target.Host.Dtype == WeightDtype.Rounded ? $"bfloat16, {WeightDtypes.Rounding}" : target.FrozenBytes == 2 ? "bfloat16"
                 : "float32",
             Workers = target.Workers,
             Memory = target.Memory,
@@ -232,6 +235,7 @@ public sealed class RunPlanner(Recipe recipe, TrainingData? data, PlanTarget tar
         Config = _config,
         Lora = StageSpec.ToLora(recipe.AdapterOf(stage)),
         FrozenBytes = target.FrozenBytes,
+        Quantized = _quantized,
         IsCpu = target.IsCpu,
         Workers = target.Workers,
         GradientCheckpointing = stage.Optimizer.GradientCheckpointing,

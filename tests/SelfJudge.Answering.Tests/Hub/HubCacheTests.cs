@@ -47,6 +47,18 @@ public sealed class HubCacheTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task One_GGUF_file_of_many_is_downloaded_and_a_wrong_name_lists_them()
+    {
+        (_hub.Files["org/small/q4.gguf"], _hub.Files["org/small/q8.gguf"]) = ("four"u8.ToArray(), "eight"u8.ToArray());
+        Assert.EndsWith("as org/small/FILE: q4.gguf, q8.gguf", await Refusal(Cache.Model("org/small", true)));
+        Assert.EndsWith("its GGUF files are: q4.gguf, q8.gguf", await Refusal(Cache.ModelFile("org/small", "q2.gguf")));
+        var file = await Cache.ModelFile("org/small", "q8.gguf");
+        Assert.Equal("eight", File.ReadAllText(Assert.Single(Directory.GetFiles(Path.GetDirectoryName(file)!))));
+        _environment["HF_HUB_OFFLINE"] = "1";
+        Assert.Equal(file, await Cache.ModelFile("org/small", "q8.gguf"));
+    }
+
+    [Fact]
     public async Task A_damaged_download_is_refused_and_one_that_breaks_off_goes_on()
     {
         _hub.Stored = bytes => new byte[bytes.Length];

@@ -15,8 +15,8 @@ public sealed partial class ModelFolderTests
     [InlineData("quantization", "{\"group_size\": 64, \"bits\": 4}",
         "the weights are quantized by MLX (quantization: {\"group_size\":64,\"bits\":4}), which is not supported: use the model's F32, "
         + "F16 or BF16 files")]
-    [InlineData("quantization_config", "{\"quant_method\": \"bitsandbytes\", \"load_in_4bit\": true}",
-        "(quantization_config: \"bitsandbytes\")")]
+    [InlineData("quantization_config", "{\"quant_method\": \"awq\", \"version\": \"gemv\"}",
+        "quantization_config.version is \"gemv\"; supported is gemm")]
     [InlineData("hidden_activation", "\"gelu_pytorch_tanh\"", "hidden_activation is gelu_pytorch_tanh; supported is silu")]
     [InlineData("architectures", "[\"LlamaForTokenClassification\"]",
         "architectures names LlamaForTokenClassification; supported are LlamaForCausalLM, LlamaForSequenceClassification")]

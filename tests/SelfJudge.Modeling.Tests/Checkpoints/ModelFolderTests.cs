@@ -136,7 +136,7 @@ public sealed partial class ModelFolderTests : IDisposable
 
     [Theory]
     [InlineData("<!DOCTYPE html><html>", "it is a web page, not the file itself")]
-    [InlineData("GGUF\u0003", "it is a GGUF file, which is not supported")]
+    [InlineData("GGUF\u0003", "it is a GGUF file: give it a name that ends in .gguf")]
     [InlineData("PK\u0003\u0004", "it is a PyTorch or zip archive")]
     public void Another_file_in_the_place_of_the_weights_is_named(string content, string message)
     {
@@ -145,8 +145,8 @@ public sealed partial class ModelFolderTests : IDisposable
     }
 
     [Theory]
-    [InlineData("model.layers.0.mlp.up_proj.qweight", "quantized by GPTQ or AWQ (tensor model.layers.0.mlp.up_proj.qweight)")]
-    [InlineData("model.layers.0.mlp.up_proj.weight.absmax", "quantized by bitsandbytes")]
+    [InlineData("model.layers.0.mlp.up_proj.qweight", "model.layers.0.mlp.up_proj cannot be read: its tensor qweight is of type F32")]
+    [InlineData("model.layers.0.mlp.up_proj.weight.absmax", "its tensor weight.quant_state.bitsandbytes__nf4 is missing")]
     [InlineData("model.layers.0.mlp.up_proj.scales", "quantized by MLX")]
     public void Quantized_weights_are_named(string tensor, string message)
     {
@@ -264,8 +264,8 @@ public sealed partial class ModelFolderTests : IDisposable
     [Fact]
     public void Weights_in_another_format_are_named()
     {
-        File.WriteAllText(Path.Combine(_folder, "model.gguf"), "");
-        Assert.Contains("found model.gguf, but other weight formats are not supported",
+        File.WriteAllText(Path.Combine(_folder, "pytorch_model.bin"), "");
+        Assert.Contains("found pytorch_model.bin, but other weight formats are not supported",
             Fails(() => ModelFolder.ReadWeights(_folder, TestModels.Config(), Ops.Cpu)));
     }
 

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using SelfJudge.Modeling.Native;
 
 namespace SelfJudge.Modeling.Tests.Native;
@@ -18,6 +19,16 @@ public sealed class TorchRuntimeTests : IDisposable
     }
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);
+
+    [Theory]
+    [InlineData(false, Architecture.X64, false, null)]
+    [InlineData(true, Architecture.Arm64, true, null)]
+    [InlineData(true, Architecture.Arm64, false, "run 'brew install libomp'")]
+    [InlineData(false, Architecture.Arm64, true, "with a silo on one of these")]
+    [InlineData(true, Architecture.X64, true, "with a silo on one of these")]
+    public void A_machine_that_cannot_load_LibTorch_is_told_what_to_do(bool isMac, Architecture processor, bool hasOpenMp,
+        string? advice) =>
+        Assert.Equal(advice, TorchRuntime.ProblemOf(isMac, processor, _ => hasOpenMp)?[^(advice?.Length ?? 0)..]);
 
     [Fact]
     public void The_unused_version_is_required_once_and_becomes_weak_without_another_byte_changing()

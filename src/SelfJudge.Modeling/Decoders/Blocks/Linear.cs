@@ -27,6 +27,8 @@ internal sealed class Linear
     /// <summary>Whether an adapter may stand beside it.</summary>
     public bool IsAdaptable { get; init; } = true;
 
+    public string[] MatrixNames => [.. Parts.Select(part => TensorNames.Matrix(Layer, part))];
+
     public IEnumerable<DeclaredParameter> Parameters =>
     [
         .. Parts.Select(part => new DeclaredParameter(TensorNames.Matrix(Layer, part), Role, part.Outputs, Inputs)),

@@ -47,13 +47,15 @@ public sealed unsafe partial class CpuKernels : IKernels
 
     public Tensor Times(Tensor x, WeightMatrix matrix, Tensor? residual = null)
     {
-        var y = Ops.Empty(Ops.Cpu, ScalarType.Float32, x.size(0), matrix.Weight.size(0));
+        var y = Ops.Empty(Ops.Cpu, ScalarType.Float32, x.size(0), matrix.Outputs);
         Product(MatrixView.Of(x), matrix, MatrixView.Of(y), residual is null ? default : MatrixView.Of(residual));
         return y;
     }
 
     public Tensor TimesBackward(Tensor dY, WeightMatrix matrix)
     {
+        if (matrix.Quantized is QuantizedWeights quantized)
+            return quantized.Backward(dY);
         var dX = Ops.Empty(Ops.Cpu, ScalarType.Float32, dY.size(0), matrix.Weight.size(1));
         MatrixView left = MatrixView.Of(dY), weight = MatrixView.Of(matrix.Weight), result = MatrixView.Of(dX);
         if (_rounds && weight.IsNarrow)
@@ -228,6 +230,11 @@ public sealed unsafe partial class CpuKernels : IKernels
 
     private void Product(MatrixView x, WeightMatrix matrix, MatrixView result, MatrixView add)
     {
+        if (matrix.Quantized is QuantizedWeights quantized)
+        {
+            quantized.Forward(x, result, add);
+            return;
+        }
         var weight = MatrixView.Of(matrix.Weight).Transposed;
         switch (matrix.Prepared, _rounds && weight.IsNarrow)
         {

@@ -59,6 +59,26 @@ internal static unsafe class MatrixProduct
             }
     }
 
+    /// <summary>The same with b = Wᵀ of a quantized matrix. The result has the bits of a product with its weights in float32.</summary>
+    public static void Multiply(MatrixView a, QuantizedMatrix b, MatrixView c, MatrixView add)
+    {
+        Check(a, b.Inputs, b.Outputs, c, add);
+        var depth = Stretch(b.Inputs);
+        var size = PackedMatrix.PanelWords(depth, isNarrow: false);
+        var panel = new Panel((uint*)Scratch.Open(size).Take(size), isNarrow: false);
+        for (var k = 0; k < b.Inputs; k += depth)
+        {
+            Progress.Advance();
+            var left = a.Part(0, k, a.Rows, Math.Min(depth, b.Inputs - k));
+            for (var j = 0; j < b.Outputs; j += PackedMatrix.PanelColumns)
+            {
+                b.Dequantize(j / PackedMatrix.PanelColumns, k, left.Columns, (float*)panel.Words, PackedMatrix.PanelColumns);
+                var (target, sum) = Targets(c, add, 0, j, isFirst: k == 0);
+                TimesPanel(left, RegisterTile.MaxRows * left.RowStride, panel, Ahead.Packed(panel, left.Columns), target, 1f, sum);
+            }
+        }
+    }
+
     private static void ByPanels(MatrixView a, MatrixView b, MatrixView c, float scale, MatrixView add)
     {
         var depth = Stretch(b.Rows);

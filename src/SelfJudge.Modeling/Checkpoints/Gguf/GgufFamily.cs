@@ -1,6 +1,6 @@
 using SelfJudge.Modeling.Decoders;
 
-namespace SelfJudge.Modeling.Gguf;
+namespace SelfJudge.Modeling.Checkpoints;
 
 /// <summary>What llama.cpp computes for an architecture. It fixes some things in its code that a Hugging Face configuration may
 /// vary.</summary>
@@ -16,11 +16,18 @@ internal sealed record GgufFamily(string Name)
     /// <summary>The depth of the one published size whose scores are scaled by hidden size / heads, and not by the head's size.</summary>
     public int? LayersWithOwnScale { get; init; }
 
-    public static GgufFamily Of(DecoderConfig config) => config.Architecture.ModelType switch
+    /// <summary>The <c>model_type</c> of a model without experts, or of Qwen's with them.</summary>
+    public static string ModelTypeOf(string name) => Architecture.All.Select(family => family.ModelType).Order(StringComparer.Ordinal)
+        .FirstOrDefault(type => Of(type).Name == name) ?? throw new InvalidDataException($"general.architecture is {name}; supported are "
+            + string.Join(", ", Architecture.All.Select(family => Of(family.ModelType).Name).Distinct()));
+
+    public static GgufFamily Of(DecoderConfig config) => Of(config.Architecture.ModelType);
+
+    public static GgufFamily Of(string modelType) => modelType switch
     {
         "llama" or "mistral" or "mixtral" => new("llama") { Interleaves = true },
-        "granite" or "smollm3" => new(config.Architecture.ModelType) { Interleaves = true },
-        "qwen2" or "qwen3" or "phi3" or "olmo2" => new(config.Architecture.ModelType),
+        "granite" or "smollm3" => new(modelType) { Interleaves = true },
+        "qwen2" or "qwen3" or "phi3" or "olmo2" => new(modelType),
         "qwen3_moe" => new("qwen3moe"),
         "gemma2" => new("gemma2") { WindowPeriod = 2, LayersWithOwnScale = 46 },
         "gemma3_text" => new("gemma3") { WindowPeriod = 6, LayersWithOwnScale = 62 },

@@ -1,13 +1,12 @@
 using System.Numerics.Tensors;
-using SelfJudge.Modeling.Checkpoints;
 using SelfJudge.Modeling.Decoders;
 
-namespace SelfJudge.Modeling.Gguf;
+namespace SelfJudge.Modeling.Checkpoints;
 
 /// <summary>The tensors of a checkpoint under llama.cpp's names, and arranged as it expects them.</summary>
 internal static class GgufTensors
 {
-    private const string Head = "output.weight", Router = "ffn_gate_inp";
+    public const string Embedding = "token_embd.weight", Head = "output.weight", Router = "ffn_gate_inp";
 
     public static IEnumerable<TensorSource> Of(DecoderConfig config, GgufFamily family, IReadOnlyList<TensorSource> checkpoint)
     {
@@ -15,34 +14,41 @@ internal static class GgufTensors
         foreach (var named in checkpoint.GroupBy(tensor => NameOf(tensor.Name, config.Architecture)))
         {
             var tensor = named.First() with { Name = named.Key };
-            yield return named.Key.Split('.')[^2] switch
-            {
-                "attn_q" or "attn_k" when family.Interleaves => Interleaved(tensor, config.HeadDim),
-                var module when module.EndsWith("_exps", StringComparison.Ordinal) => Stacked(named.Key, [.. named]),
-                var module when module.EndsWith("norm", StringComparison.Ordinal) && config.Architecture.NormsAddOne => PlusOne(tensor),
-                _ => tensor,
-            };
+            yield return IsInterleaved(named.Key, family) ? Interleaved(tensor, config.HeadDim)
+                : IsStacked(named.Key) ? Stacked(named.Key, [.. named])
+                : HasOneAdded(named.Key, config) ? PlusOne(tensor) : tensor;
         }
         if (config.TieWordEmbeddings && family.Name == "olmo2") // llama.cpp ties the head of every other family by itself
             yield return checkpoint.Single(tensor => tensor.Name == TensorNames.Embedding) with { Name = Head };
+        foreach (var (name, values) in RopeVectors(config))
+            yield return new(name, [values.Length], (first, block) => values.AsSpan((int)first, block.Length).CopyTo(block));
+    }
+
+    /// <summary>The factors by which llama.cpp divides the rotary frequencies.</summary>
+    public static IEnumerable<(string Name, float[] Values)> RopeVectors(DecoderConfig config)
+    {
+        static float[] Floats(IEnumerable<double> values) => [.. values.Select(value => (float)value)];
         if (config.RopeScaling is { Type: "llama3" })
-            yield return Vector("rope_freqs.weight",
-                RotaryFrequencies.Compute(config with { RopeScaling = null }).Zip(RotaryFrequencies.Compute(config), (a, b) => a / b));
+            yield return ("rope_freqs.weight",
+                Floats(RotaryFrequencies.Compute(config with { RopeScaling = null }).Zip(RotaryFrequencies.Compute(config), (a, b) =>
+                    a / b)));
         if (config.RopeScaling is { ShortFactors: { } near, LongFactors: { } far })
         {
-            yield return Vector("rope_factors_short.weight", near);
-            yield return Vector("rope_factors_long.weight", far);
+            yield return ("rope_factors_short.weight", Floats(near));
+            yield return ("rope_factors_long.weight", Floats(far));
         }
     }
 
-    /// <summary>Vectors and routers stay in float32. A matrix whose rows are not whole blocks cannot be quantized.</summary>
-    public static GgufType TypeOf(TensorSource tensor, GgufType asked) =>
-        tensor.Shape.Length == 1 || tensor.Name.Contains(Router, StringComparison.Ordinal) ? GgufType.F32
-        : asked == GgufType.Q8 && tensor.Shape[^1] % GgufFile.QuantizationBlock != 0 ? GgufType.Bf16 : asked;
+    public static bool IsInterleaved(string name, GgufFamily family) => family.Interleaves && name.Split('.')[^2] is "attn_q" or "attn_k";
 
-    private static string NameOf(string name, Architecture family) => name.Split('.') switch
+    public static bool IsStacked(string name) => name.EndsWith("_exps.weight", StringComparison.Ordinal);
+
+    public static bool HasOneAdded(string name, DecoderConfig config) =>
+        config.Architecture.NormsAddOne && name.EndsWith("norm.weight", StringComparison.Ordinal);
+
+    public static string NameOf(string name, Architecture family) => name.Split('.') switch
     {
-        _ when name == TensorNames.Embedding => "token_embd.weight",
+        _ when name == TensorNames.Embedding => Embedding,
         _ when name == TensorNames.FinalNorm => "output_norm.weight",
         _ when name == TensorNames.Head => Head,
         [_, _, var layer, _, "experts", _, var module, var kind] => $"blk.{layer}.{ModuleOf(module, family)}_exps.{kind}",
@@ -97,10 +103,4 @@ internal static class GgufTensors
         norm.Read(first, block);
         TensorPrimitives.Add(block, 1, block);
     });
-
-    private static TensorSource Vector(string name, IEnumerable<double> values)
-    {
-        float[] all = [.. values.Select(value => (float)value)];
-        return new(name, [all.Length], (first, block) => all.AsSpan((int)first, block.Length).CopyTo(block));
-    }
 }

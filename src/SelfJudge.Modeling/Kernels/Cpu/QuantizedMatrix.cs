@@ -1,0 +1,126 @@
+using System.Numerics.Tensors;
+using System.Runtime.CompilerServices;
+using System.Runtime.Intrinsics;
+using SelfJudge.Modeling.Tensors;
+using static SelfJudge.Modeling.Kernels.Cpu.PackedMatrix;
+
+namespace SelfJudge.Modeling.Kernels.Cpu;
+
+/// <summary>
+/// A quantized matrix W [outputs, inputs], transposed into the panels of a <see cref="PackedMatrix"/>, so that vector instructions alone
+/// turn a part of it into float32. A word of a panel holds the codes of 4 or 8 neighbouring inputs of one output, the first in its lowest
+/// bits.
+/// </summary>
+internal sealed unsafe class QuantizedMatrix
+{
+    private const int WordBits = 32;
+
+    private readonly int _bits, _groupSize;
+    private readonly float[]? _levels;
+    private readonly Panel[] _panels;
+
+    /// <exception cref="NotFiniteNumberException">A scale or an offset is NaN or infinite.</exception>
+    public QuantizedMatrix(QuantizedRows source)
+    {
+        (Outputs, Inputs, _bits, _groupSize, _levels) = (source.Rows, source.Columns, source.Bits, source.GroupSize, source.Levels);
+        _panels = new Panel[PanelsOf(Outputs)];
+        Parallel.For(0, _panels.Length, index => _panels[index] = Pack(source, index * PanelColumns));
+        Progress.Advance();
+        if (!_panels.All(panel => AreFinite(panel.Scales) && AreFinite(panel.Offsets)) || !AreFinite(_levels))
+            throw new NotFiniteNumberException();
+    }
+
+    public int Outputs { get; }
+    public int Inputs { get; }
+    public long Bytes => _panels.Sum(panel => 4L * (panel.Words.Length + panel.Scales.Length + (panel.Offsets?.Length ?? 0)));
+
+    /// <summary>The bytes that a matrix will take.</summary>
+    public static long BytesOf(QuantizedRows source) => (long)PanelsOf(source.Rows) * PanelColumns
+        * (source.Columns * source.Bits / 8 + sizeof(float) * source.Groups * (source.HasOffsets ? 2 : 1));
+
+    /// <summary>Writes a stretch of a panel as float32 [depth, 48], with zeros after the last output.</summary>
+    /// <param name="first">The first input. It and the depth are multiples of 8.</param>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    public void Dequantize(int index, int first, int depth, float* target, long stride)
+    {
+        var (panel, perWord) = (_panels[index], WordBits / _bits);
+        var levels = _levels is null ? default : Vector512.Create(_levels);
+        fixed (int* allWords = panel.Words)
+        fixed (float* scales = panel.Scales, offsets = panel.Offsets)
+        {
+            var words = allWords + first / perWord * PanelColumns;
+            var (group, inGroup) = Math.DivRem(first, _groupSize);
+            for (var input = 0; input < depth; input += perWord, words += PanelColumns, target += perWord * stride)
+            {
+                for (var column = 0; column < PanelColumns; column += Simd.Lanes)
+                {
+                    Simd.Prefetch(words + column + 8 * PanelColumns);
+                    var at = group * PanelColumns + column;
+                    Vector512<float> scale = Vector512.Load(scales + at), offset = offsets is null ? default : Vector512.Load(offsets + at);
+                    var codes = Vector512.Load(words + column);
+                    var output = target + column;
+                    if (perWord == 4)
+                        for (var i = 0; i < 4; i++, codes >>= 8, output += stride)
+                            Vector512.FusedMultiplyAdd(scale, Vector512.ConvertToSingle(codes << 24 >> 24), offset).Store(output);
+                    else if (_levels is null)
+                        for (var i = 0; i < 8; i++, codes >>= 4, output += stride)
+                            Vector512.FusedMultiplyAdd(scale, Vector512.ConvertToSingle(codes & Vector512.Create(15)), offset)
+                                .Store(output);
+                    else
+                        for (var i = 0; i < 8; i++, codes >>= 4, output += stride)
+                            Vector512.FusedMultiplyAdd(scale, LookUp(levels, codes & Vector512.Create(15)), offset).Store(output);
+                }
+                if ((inGroup += perWord) == _groupSize)
+                    (group, inGroup) = (group + 1, 0);
+            }
+        }
+    }
+
+    /// <summary>The weights of one output, which are a token's embedding.</summary>
+    public void Row(int output, Span<float> target)
+    {
+        var (panel, column, perWord) = (_panels[output / PanelColumns], output % PanelColumns, WordBits / _bits);
+        for (var i = 0; i < Inputs; i++)
+        {
+            var (word, at) = (panel.Words[i / perWord * PanelColumns + column] >> i % perWord * _bits, i / _groupSize * PanelColumns
+                + column);
+            var level = _bits == 8 ? (sbyte)word : _levels?[word & 15] ?? word & 15;
+            target[i] = MathF.FusedMultiplyAdd(panel.Scales[at], level, panel.Offsets?[at] ?? 0);
+        }
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static Vector512<float> LookUp(Vector512<float> levels, Vector512<int> codes) => Vector512.IsHardwareAccelerated
+        ? Vector512.Shuffle(levels, codes) : Vector512.Create(LookUp(levels, codes.GetLower()), LookUp(levels, codes.GetUpper()));
+
+    // A shuffle gives 0 for an index outside its vector.
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static Vector256<float> LookUp(Vector512<float> levels, Vector256<int> codes) =>
+        Vector256.Shuffle(levels.GetLower(), codes) | Vector256.Shuffle(levels.GetUpper(), codes - Vector256.Create(Simd.Width));
+
+    private static bool AreFinite(float[]? values) => values is null || TensorPrimitives.IsFiniteAll<float>(values);
+
+    private Panel Pack(QuantizedRows source, int firstRow)
+    {
+        var (perWord, mask, groups) = (WordBits / _bits, (1 << _bits) - 1, source.Groups);
+        var panel = new Panel(new int[Inputs / perWord * PanelColumns], new float[groups * PanelColumns],
+            source.HasOffsets ? new float[groups * PanelColumns] : null);
+        var (codes, scales, offsets) = (new sbyte[Inputs], new float[groups], new float[groups]);
+        for (var column = 0; column < Math.Min(PanelColumns, Outputs - firstRow); column++)
+        {
+            source.Read(firstRow + column, codes, scales, offsets);
+            for (int input = 0, at = column; input < Inputs; at += PanelColumns)
+                for (var shift = 0; shift < WordBits; shift += _bits)
+                    panel.Words[at] |= (codes[input++] & mask) << shift;
+            for (var group = 0; group < groups; group++)
+            {
+                panel.Scales[group * PanelColumns + column] = scales[group];
+                panel.Offsets?[group * PanelColumns + column] = offsets[group];
+            }
+        }
+        return panel;
+    }
+
+    /// <summary>Words [inputs / codes per word, 48]; scales and offsets [groups, 48].</summary>
+    private sealed record Panel(int[] Words, float[] Scales, float[]? Offsets);
+}
