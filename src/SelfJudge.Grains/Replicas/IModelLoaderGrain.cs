@@ -30,7 +30,7 @@ public sealed record TemplateFiles([property: Id(0)] IReadOnlyDictionary<string,
 [Alias("sj.IModelOwner")]
 public interface IModelOwner : IGrainObserver
 {
-    /// <summary>A fingerprint that is quick to compute and tells a folder from almost all others.</summary>
+    /// <summary>A fingerprint that is quick to compute and tells a folder from almost all others; empty if every byte counts.</summary>
     [Alias("FingerprintOf"), ResponseTimeout("00:02:00"), AlwaysInterleave]
     Task<string> FingerprintOf(string folder);
 

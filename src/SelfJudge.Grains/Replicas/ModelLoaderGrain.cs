@@ -2,9 +2,7 @@ using Orleans.Concurrency;
 using Orleans.Placement;
 using SelfJudge.Abstractions;
 using SelfJudge.Grains.Placement;
-using SelfJudge.Modeling.Checkpoints;
 using SelfJudge.Modeling.Hosting;
-using SelfJudge.Runs.Judging;
 using SelfJudge.Runs.Models;
 
 namespace SelfJudge.Grains.Replicas;
@@ -15,26 +13,17 @@ public sealed class ModelLoaderGrain(IModelHost host, FetchedModels fetched) : G
 {
     public async Task<bool> Load(ModelReference model, IModelOwner? owner)
     {
-        if (host.Status.Models.Contains(model.Id))
+        try
+        {
+            await ModelLoading.Load(host, fetched, model, owner);
             return true;
-        if (model.Folder is { } folder && owner is not null && !await IsSame(folder, owner))
-            try
-            {
-                if (await owner.FilesOf(folder) is not { } files)
-                    return false;
-                model = model with { Folder = await fetched.Find(folder, files, (file, from) => owner.PartOf(folder, file, from)) };
-            }
-            catch (ModelOnItsWayException)
-            {
-                return false;
-            }
-        await host.LoadAsync(model.Id, model.ToSource(), CancellationToken.None);
-        return true;
+        }
+        catch (ModelOnItsWayException)
+        {
+            return false;
+        }
     }
 
     public Task<string?> FindOther(TemplateFiles templates) =>
         Task.FromResult<string?>(templates.Hashes.FirstOrDefault(h => !File.Exists(h.Key) || ModelFiles.HashOf(h.Key) != h.Value).Key);
-
-    private static async Task<bool> IsSame(string folder, IModelOwner owner) =>
-        Directory.Exists(folder) && await Task.Run(() => ModelFingerprint.Of(folder)) == await owner.FingerprintOf(folder);
 }

@@ -79,12 +79,15 @@ public sealed class StageReplicaGrain(IModelHost host, ChatJudges chats, Fetched
     // The trainer sends the models that this silo does not have at the run's paths.
     private async Task Load(string runId, IReadOnlyList<OfferedModel> models)
     {
-        var trainer = GrainFactory.GetGrain<ITrainerGrain>(runId);
-        foreach (var (model, files) in models.Where(m => !host.Status.Models.Contains(m.Model.Id)))
-        {
-            var folder = files is null ? null
-                : await fetched.Find(model.Folder!, files, (file, from) => trainer.ModelPart(model.Folder!, file, from));
-            await host.LoadAsync(model.Id, (model with { Folder = folder }).ToSource(), CancellationToken.None);
-        }
+        foreach (var (model, files) in models)
+            await ModelLoading.Load(host, fetched, model, new Offer(GrainFactory.GetGrain<ITrainerGrain>(runId), files));
+    }
+
+    // It gives no fingerprint: a run's results depend on every byte of its models.
+    private sealed class Offer(ITrainerGrain trainer, ModelFiles? files) : IModelOwner
+    {
+        public Task<string> FingerprintOf(string folder) => Task.FromResult("");
+        public Task<ModelFiles?> FilesOf(string folder) => Task.FromResult(files);
+        public Task<byte[]> PartOf(string folder, string file, long from) => trainer.ModelPart(folder, file, from);
     }
 }
