@@ -1,8 +1,8 @@
 using SelfJudge.Abstractions;
 using SelfJudge.Answering.Models;
 using SelfJudge.Answering.Replies;
-using SelfJudge.Client.Commands;
 using SelfJudge.CommandLine;
+using SelfJudge.Jobs.Sessions;
 using SelfJudge.Preferences.Sampling;
 using SelfJudge.Preferences.Templates;
 

@@ -37,6 +37,7 @@ foreach (var command in RunsCommands.Create().Concat(TokenizeCommands.Create()))
 root.Add(ReferenceCommand.Create(root));
 SafeConsole.Use();
 ChatEndpoint.Waiting += what => Console.Error.WriteLine(what);
+Notes.Reported += line => Console.WriteLine(line);
 Notes.Said += note => Console.Error.WriteLine(note);
 return await CommandLineProgram.Run(root, args, e => e switch
 {

@@ -1,4 +1,5 @@
 using SelfJudge.Answering.Answers;
+using SelfJudge.Jobs.Sessions;
 
 namespace SelfJudge.Client;
 

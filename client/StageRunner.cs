@@ -1,5 +1,6 @@
 using SelfJudge.Abstractions;
 using SelfJudge.Client.Commands;
+using SelfJudge.Jobs.Sessions;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Reproduction;
 using SelfJudge.Runs.Folders;

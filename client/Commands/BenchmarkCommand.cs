@@ -5,6 +5,8 @@ using SelfJudge.Answering.Answers;
 using SelfJudge.Answering.Benchmarks.Judged;
 using SelfJudge.Answering.Models;
 using SelfJudge.CommandLine;
+using SelfJudge.Jobs.Outputs;
+using SelfJudge.Jobs.Sessions;
 using SelfJudge.Modeling.Files;
 using SelfJudge.Preferences.Data;
 using SelfJudge.Preferences.Settings;

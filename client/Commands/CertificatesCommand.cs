@@ -2,6 +2,8 @@ using System.CommandLine;
 using System.Security.Cryptography;
 using SelfJudge.Answering;
 using SelfJudge.CommandLine;
+using SelfJudge.Jobs.Outputs;
+using SelfJudge.Jobs.Sessions;
 
 namespace SelfJudge.Client.Commands;
 

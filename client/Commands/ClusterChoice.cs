@@ -2,6 +2,7 @@ using System.CommandLine;
 using SelfJudge.Answering;
 using SelfJudge.CommandLine;
 using SelfJudge.Hosting.Clustering;
+using SelfJudge.Jobs.Sessions;
 
 namespace SelfJudge.Client.Commands;
 

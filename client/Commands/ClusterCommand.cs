@@ -1,5 +1,6 @@
 using System.CommandLine;
 using SelfJudge.Abstractions;
+using SelfJudge.Jobs.Sessions;
 using Spectre.Console;
 
 namespace SelfJudge.Client.Commands;

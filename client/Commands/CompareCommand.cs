@@ -2,6 +2,8 @@ using System.CommandLine;
 using SelfJudge.Answering;
 using SelfJudge.Answering.Comparisons;
 using SelfJudge.CommandLine;
+using SelfJudge.Jobs.Outputs;
+using SelfJudge.Jobs.Sessions;
 using SelfJudge.Preferences.Data;
 using SelfJudge.Preferences.Judging;
 using SelfJudge.Preferences.Settings;

@@ -2,6 +2,7 @@ using System.CommandLine;
 using SelfJudge.Answering;
 using SelfJudge.Answering.Models;
 using SelfJudge.CommandLine;
+using SelfJudge.Jobs.Outputs;
 using SelfJudge.Modeling.Checkpoints;
 using SelfJudge.Modeling.Gguf;
 using SelfJudge.Preferences.Recipes;

@@ -4,6 +4,7 @@ using System.Text.Json;
 using SelfJudge.Answering;
 using SelfJudge.Answering.Models;
 using SelfJudge.CommandLine;
+using SelfJudge.Jobs.Recipes;
 using SelfJudge.Modeling.Checkpoints;
 using SelfJudge.Modeling.Learning;
 using SelfJudge.Modeling.Tokenizers;

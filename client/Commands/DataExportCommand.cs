@@ -1,6 +1,8 @@
 using System.CommandLine;
 using SelfJudge.Answering;
 using SelfJudge.Answering.Models;
+using SelfJudge.Jobs.Outputs;
+using SelfJudge.Jobs.Recipes;
 using SelfJudge.Modeling.Files;
 using SelfJudge.Preferences.Data;
 using SelfJudge.Preferences.Recipes;

@@ -5,9 +5,10 @@ using SelfJudge.Answering.Answers;
 using SelfJudge.Answering.Benchmarks;
 using SelfJudge.Answering.Exercises;
 using SelfJudge.Answering.Models;
-using SelfJudge.Client.ModelDemo;
 using SelfJudge.CommandLine;
 using SelfJudge.Hosting;
+using SelfJudge.Jobs.ModelDemo;
+using SelfJudge.Jobs.Sessions;
 using SelfJudge.Modeling.Files;
 using SelfJudge.Runs.Folders;
 
@@ -52,7 +53,8 @@ internal sealed class ModelDemoOptions
         var ifeval = parse.GetValue(_questions) is { } file ? Ifeval.ReadQuestions(file) : null;
         var root = RunNames.New(output, "instructions", RunMarker.Runs);
         using var held = FolderLock.Take(root, RunMarker.Runs);
-        var folder = new DemoFolder(root.Path, plan, device, parse.GetValue(CommandLineProgram.Verbose), pages, cancellation);
+        var verbose = parse.GetValue(CommandLineProgram.Verbose);
+        var folder = new DemoFolder(root.Path, plan, device, verbose, new DemoView(device, verbose, pages), cancellation);
         folder.Open();
         Console.WriteLine($"demo on {model} in {root.Path}");
         try
@@ -62,7 +64,7 @@ internal sealed class ModelDemoOptions
                 .Run(parse.GetValue(_validation) ? ExerciseSplit.Validation : ExerciseSplit.Test, ifeval, training.Kinds);
             AtomicFolder.WriteFile(folder.In("figures.json"), JsonSerializer.Serialize(result, PromptResult.IndentedJson));
             AtomicFolder.WriteFile(root.Report, DemoReport.Html(result));
-            DemoReport.Print(result);
+            DemoView.Print(result);
             Console.WriteLine($"\nmodel:  {folder.In(DemoTraining.Last)}\nreport: {root.Report}");
             return RunExecutor.Succeeded;
         }

@@ -30,7 +30,8 @@ internal sealed class ModelOptions
     public SubmittedModel Resolve(ParseResult parse, string? judgeTemplate = null, string? template = null)
     {
         _ = Device.Resolve(parse, Cluster.Resolve(parse));
-        return NamedModel.Resolve(parse.GetValue(Model), parse.GetValue(Template) ?? template, judgeTemplate, parse.GetValue(Adapter));
+        return NamedModel.Resolve(parse.GetValue(Model), NamedTemplates.ParseTemplate(parse.GetValue(Template)) ?? template, judgeTemplate,
+            parse.GetValue(Adapter));
     }
 
     public Task<LoadedModel> Open(ParseResult parse, SubmittedModel model) =>

@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Text.Json;
 using SelfJudge.Answering;
 using SelfJudge.CommandLine;
+using SelfJudge.Jobs.Recipes;
 using SelfJudge.Modeling.Hosting;
 using SelfJudge.Modeling.Tensors;
 using SelfJudge.Runs.Planning;

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using SelfJudge.Client.Reference;
+using SelfJudge.Jobs.Reference;
 
 namespace SelfJudge.Client.Commands;
 

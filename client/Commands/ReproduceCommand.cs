@@ -3,6 +3,8 @@ using System.Diagnostics;
 using SelfJudge.Answering;
 using SelfJudge.Answering.Models;
 using SelfJudge.CommandLine;
+using SelfJudge.Jobs.Outputs;
+using SelfJudge.Jobs.Recipes;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Reproduction;
 using SelfJudge.Runs.Folders;

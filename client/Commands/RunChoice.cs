@@ -1,6 +1,7 @@
 using System.CommandLine;
 using SelfJudge.Answering;
 using SelfJudge.Answering.Models;
+using SelfJudge.Jobs.Sessions;
 using SelfJudge.Runs.Folders;
 
 namespace SelfJudge.Client.Commands;

@@ -1,6 +1,7 @@
 using SelfJudge.Abstractions;
 using SelfJudge.CommandLine;
 using SelfJudge.Hosting;
+using SelfJudge.Jobs.Sessions;
 using SelfJudge.Preferences.Evaluation;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Runs.Folders;

@@ -5,6 +5,7 @@ using SelfJudge.Answering;
 using SelfJudge.Answering.Models;
 using SelfJudge.CommandLine;
 using SelfJudge.Hosting;
+using SelfJudge.Jobs.Sessions;
 using SelfJudge.Preferences.Settings;
 
 namespace SelfJudge.Client.Commands;

@@ -3,6 +3,8 @@ using System.Diagnostics;
 using SelfJudge.Answering.Answers;
 using SelfJudge.Answering.Models;
 using SelfJudge.CommandLine;
+using SelfJudge.Jobs.Outputs;
+using SelfJudge.Jobs.Sessions;
 using SelfJudge.Preferences.Data;
 using SelfJudge.Preferences.Judging;
 

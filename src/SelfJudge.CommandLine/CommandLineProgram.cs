@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Invocation;
 using System.CommandLine.Parsing;
+using System.Text;
 
 namespace SelfJudge.CommandLine;
 
@@ -20,6 +21,9 @@ public static class CommandLineProgram
     /// <param name="explain">What to tell the user of an exception that is no error of the program; null for one that is.</param>
     public static async Task<int> Run(RootCommand root, string[] arguments, Func<Exception, string?> explain)
     {
+        // The code pages of Windows cannot hold all that a model writes.
+        if (OperatingSystem.IsWindows())
+            Console.OutputEncoding = Console.InputEncoding = new UTF8Encoding(encoderShouldEmitUTF8Identifier: false);
         Terminal.Guard();
         root.Add(Verbose);
         Options.RefuseEmptyTexts(root);

@@ -1,4 +1,5 @@
 using SelfJudge.Answering;
+using SelfJudge.Jobs.Sessions;
 using SelfJudge.Runs.Folders;
 using SelfJudge.Tests.Shared;
 

@@ -1,4 +1,5 @@
 using SelfJudge.Answering;
+using SelfJudge.Jobs.Outputs;
 using SelfJudge.Tests.Shared;
 
 namespace SelfJudge.Client.Tests;

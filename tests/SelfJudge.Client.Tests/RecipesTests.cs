@@ -1,4 +1,5 @@
 using SelfJudge.Answering;
+using SelfJudge.Jobs.Recipes;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Reproduction;
 using SelfJudge.Tests.Shared;

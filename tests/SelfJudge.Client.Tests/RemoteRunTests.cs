@@ -1,5 +1,7 @@
 using SelfJudge.Abstractions;
 using SelfJudge.Answering;
+using SelfJudge.Jobs.Recipes;
+using SelfJudge.Jobs.Sessions;
 using SelfJudge.Runs.Folders;
 using SelfJudge.Tests.Shared;
 

@@ -1,4 +1,5 @@
 using SelfJudge.Answering.Comparisons;
+using SelfJudge.Jobs.Recipes;
 using SelfJudge.Preferences.Evaluation;
 using SelfJudge.Preferences.Judging;
 using SelfJudge.Preferences.Recipes;

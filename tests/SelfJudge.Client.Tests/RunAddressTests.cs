@@ -1,3 +1,4 @@
+using SelfJudge.Jobs.Sessions;
 using SelfJudge.Runs.Folders;
 using SelfJudge.Tests.Shared;
 

@@ -1,5 +1,6 @@
 using SelfJudge.Answering;
 using SelfJudge.Answering.Models;
+using SelfJudge.Jobs.Recipes;
 using SelfJudge.Modeling.Hosting;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Tests.Shared;

@@ -11,7 +11,7 @@ public sealed partial class ArchitectureTests
     [
         "SelfJudge.ChatTemplates", "SelfJudge.Preferences", "SelfJudge.CommandLine", "SelfJudge.Modeling", "SelfJudge.World",
         "SelfJudge.Abstractions", "SelfJudge.Runs", "SelfJudge.Reproduction", "SelfJudge.Grains", "SelfJudge.Answering",
-            "SelfJudge.Hosting",
+            "SelfJudge.Hosting", "SelfJudge.Jobs",
     ];
 
     private static readonly string Sources = Path.GetFullPath(Path.Combine(Path.GetDirectoryName(ThisFile())!, "..", "..", "src"));

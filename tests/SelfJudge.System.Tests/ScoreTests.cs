@@ -14,6 +14,21 @@ public sealed class ScoreTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
+    [Fact]
+    public async Task Rows_of_ids_need_no_tokenizer()
+    {
+        var bare = Directory.CreateDirectory(_folder["bare"]).FullName;
+        foreach (var file in new[] { "config.json", "model.safetensors" })
+            File.Copy(Path.Combine(TestData.Path("llama"), file), Path.Combine(bare, file));
+        var rows = _folder.Write("ids.jsonl", """{"prompt_ids": [1, 40], "chosen_ids": [41, 42], "rejected_ids": [43]}""");
+        var ended = await _folder.Client("score", "--model", bare, "--data", rows, "--out", Scores);
+        Assert.True(ended.ExitCode == 0, ended.ToString());
+        Assert.Equal(new DirectDecoder(bare).LogProb([1, 40, 41, 42], 2), (double)Lines()[0]["policy_chosen_logp"]!, 1e-4);
+        var text = await _folder.Client("score", "--model", bare, "--data", _folder.Write("text.jsonl", HhRows.First(1, HhRows.Own)),
+            "--out", Scores);
+        Assert.Contains("holds no tokenizer", text.Errors);
+    }
+
     [Theory]
     [InlineData("llama", HhRows.Own)]
     [InlineData("shared/stories260k", HhRows.Published)]

@@ -12,7 +12,8 @@ public sealed class TypeDocumentationTests
     private static readonly string Folder = Path.GetDirectoryName(Programs.Client)!;
 
     public static TheoryData<string> Libraries =>
-        [.. Directory.GetFiles(Folder, "SelfJudge.*.dll").Select(p => Path.GetFileNameWithoutExtension(p)).Order(StringComparer.Ordinal)];
+        [.. Directory.GetFiles(Folder, "SelfJudge.*.dll").Select(p => Path.GetFileNameWithoutExtension(p))
+            .Except(["SelfJudge.Jobs"]).Order(StringComparer.Ordinal)]; // the console's own library has no public types
 
     [Fact]
     public void Every_library_is_looked_at() => Assert.Equal(11, Libraries.Count);

@@ -1,4 +1,5 @@
 using SelfJudge.Client.Commands;
+using SelfJudge.Jobs.Recipes;
 using SelfJudge.Preferences.Learning;
 using SelfJudge.Preferences.Recipes;
 

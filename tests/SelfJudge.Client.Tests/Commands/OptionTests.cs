@@ -4,6 +4,7 @@ using SelfJudge.Answering;
 using SelfJudge.Answering.Models;
 using SelfJudge.Client.Commands;
 using SelfJudge.CommandLine;
+using SelfJudge.Jobs.Sessions;
 using SelfJudge.Modeling.Hosting;
 using SelfJudge.Preferences.Sampling;
 using SelfJudge.Tests.Shared;

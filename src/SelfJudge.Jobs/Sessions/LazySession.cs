@@ -1,6 +1,4 @@
-using SelfJudge.Client.Commands;
-
-namespace SelfJudge.Client;
+namespace SelfJudge.Jobs.Sessions;
 
 /// <summary>A session that is opened only if somebody needs grains: a silo takes seconds to start.</summary>
 internal sealed class LazySession(ClusterAddress? cluster, DeviceChoice device, bool verbose) : IAsyncDisposable

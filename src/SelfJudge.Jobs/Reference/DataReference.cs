@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Text;
 using SelfJudge.Preferences.Data;
 
-namespace SelfJudge.Client.Reference;
+namespace SelfJudge.Jobs.Reference;
 
 /// <summary>The page of docs on the layouts of preference data, made of what they are read by.</summary>
 internal static class DataReference

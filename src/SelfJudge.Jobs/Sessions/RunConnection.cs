@@ -3,7 +3,7 @@ using SelfJudge.Answering;
 using SelfJudge.CommandLine;
 using SelfJudge.Runs.Folders;
 
-namespace SelfJudge.Client;
+namespace SelfJudge.Jobs.Sessions;
 
 /// <summary>A run that another process or a cluster executes, and the connection by which it is asked for.</summary>
 internal sealed class RunConnection : IAsyncDisposable

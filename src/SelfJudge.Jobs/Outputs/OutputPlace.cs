@@ -1,7 +1,7 @@
 using System.Text;
 using SelfJudge.Answering;
 
-namespace SelfJudge.Client;
+namespace SelfJudge.Jobs.Outputs;
 
 /// <summary>Where <c>--out</c> points: looked at before any work is spent.</summary>
 internal static class OutputPlace

@@ -3,32 +3,12 @@ using System.Text;
 using SelfJudge.Answering.Benchmarks;
 using SelfJudge.Preferences.Statistics;
 using SelfJudge.Runs.Reporting;
-using Spectre.Console;
 
-namespace SelfJudge.Client.ModelDemo;
+namespace SelfJudge.Jobs.ModelDemo;
 
 /// <summary>The result of <c>demo --model</c> for people: the same tables on the console and as a page.</summary>
 internal static class DemoReport
 {
-    private const int CharactersShown = 300;
-
-    public static void Print(DemoResult result)
-    {
-        foreach (var (title, rows) in Tables(result))
-        {
-            Console.WriteLine($"\n{title}");
-            foreach (var row in rows)
-                Console.WriteLine(string.Join("  ", row.Select((cell, i) =>
-                    i == 0 ? cell.PadRight(rows.Max(r => r[0].Length)) : cell.PadLeft(rows.Max(r => r[i].Length)))));
-        }
-        var first = result.Tables[0];
-        AnsiConsole.Write(new Text($"\nprompt: {first.Examples[0]}\n"));
-        foreach (var row in Shown(first).Where(r => r.Samples == 1))
-            AnsiConsole.Write(new Text($"{row.Model}: {string.Concat(row.Examples[0].EnumerateRunes().Take(CharactersShown))}\n"));
-        foreach (var note in Notes(result).Append(Headline(result)))
-            AnsiConsole.Write(new Text($"\n{note}\n"));
-    }
-
     public static string Html(DemoResult result)
     {
         static string Tag(string name, string text) => $"<{name}>{WebUtility.HtmlEncode(text)}</{name}>";
@@ -50,7 +30,7 @@ internal static class DemoReport
         return page.Append("</body></html>").ToString();
     }
 
-    private static string Headline(DemoResult result)
+    public static string Headline(DemoResult result)
     {
         var gain = result.Tables[0].Rows.First(r => r.Model == DemoTraining.Last).Gain;
         return result.IsQuick ? "This was a trial (--quick): its figures show nothing." : "On held-out prompts the last model "
@@ -58,7 +38,7 @@ internal static class DemoReport
             + $"without a judge: {Percent(gain)} points.";
     }
 
-    private static IEnumerable<(string Title, List<string[]> Rows)> Tables(DemoResult result)
+    public static IEnumerable<(string Title, List<string[]> Rows)> Tables(DemoResult result)
     {
         foreach (var table in result.Tables)
             yield return (table.Title, [["model", "all kept, %", "mean", "gain", "words", "loops"],
@@ -77,7 +57,7 @@ internal static class DemoReport
             })]);
     }
 
-    private static string[] Notes(DemoResult result) =>
+    public static string[] Notes(DemoResult result) =>
     [
         "Brackets are 95 % intervals over prompts, of one seed. 'mean' is that of prompt and instruction accuracy. Its gain is over the "
             + "control, or for a tournament over the same model's greedy answer. Text loss is in nats per token. The answers of these "
@@ -86,7 +66,7 @@ internal static class DemoReport
             + $"other prompts. Not trained: {string.Join(", ", IfevalChecks.Kinds.Except(result.TrainedKinds))}.",
     ];
 
-    private static IEnumerable<DemoRow> Shown(DemoTable table) => table.Rows.Where(r => r.Model is DemoTraining.Start or DemoTraining.Last);
+    public static IEnumerable<DemoRow> Shown(DemoTable table) => table.Rows.Where(r => r.Model is DemoTraining.Start or DemoTraining.Last);
 
     private static string Label(DemoRow row) => row.Samples > 1 ? $"{row.Model}, best of {row.Samples}," : row.Model;
 

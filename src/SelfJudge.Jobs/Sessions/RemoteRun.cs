@@ -2,7 +2,7 @@ using SelfJudge.Abstractions;
 using SelfJudge.Answering;
 using SelfJudge.Runs.Folders;
 
-namespace SelfJudge.Client;
+namespace SelfJudge.Jobs.Sessions;
 
 /// <summary>
 /// A run that another process executes. That process ends with the run, and may be gone before it is asked how the run

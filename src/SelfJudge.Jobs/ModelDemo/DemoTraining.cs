@@ -1,7 +1,7 @@
 using SelfJudge.Answering;
 using SelfJudge.Answering.Exercises;
 
-namespace SelfJudge.Client.ModelDemo;
+namespace SelfJudge.Jobs.ModelDemo;
 
 /// <summary>A model of the demo.</summary>
 /// <param name="Name">Its phase, which names its run's folder and its answers.</param>

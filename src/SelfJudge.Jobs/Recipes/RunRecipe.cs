@@ -6,7 +6,7 @@ using SelfJudge.Preferences.Recipes;
 using SelfJudge.Preferences.Templates;
 using SelfJudge.World;
 
-namespace SelfJudge.Client;
+namespace SelfJudge.Jobs.Recipes;
 
 /// <summary>A recipe as it is to be run: settings applied, names resolved, and everything that it names looked at before there is a
 /// run.</summary>
@@ -38,7 +38,7 @@ internal static class RunRecipe
         var read = recipe.Data.WorldPairs > 0 ? null : new FileTrainingData(recipe.Data, recipe.Seed, recipe.Revision);
         if (read is not null)
         {
-            Console.WriteLine($"data: {read.Report.Read} rows read, {read.Report.Kept} kept");
+            Notes.Report($"data: {read.Report.Read} rows read, {read.Report.Kept} kept");
             DataNotes.PrintSkipped(read.Report);
         }
         read?.Check(recipe);
@@ -81,7 +81,7 @@ internal static class RunRecipe
         RecipeFile.Load(ShippedRecipes.Named(path), [.. Named(model, data, judgeTemplates), .. settings], Warn);
 
     /// <summary>Tells the user what is odd in a recipe.</summary>
-    public static void Warn(string warning) => Console.Error.WriteLine($"warning: {warning}");
+    public static void Warn(string warning) => Notes.Say($"warning: {warning}");
 
     private static List<string> FindData(IReadOnlyList<string> data) => [.. data.Select(LocalPaths.OfData)
         .Select(path => Path.Exists(path) ? path : throw new UserError($"--data: there is no {Path.GetFullPath(path)}"))];
@@ -92,6 +92,14 @@ internal static class RunRecipe
         if (data.WorldPairs > 0 && WorldTokenizer.WorldOf(ModelFolder.ReadTokenizer(folder)) is { } known && known.Name != data.World)
             throw new UserError($"{folder} knows only the words of the built-in world {known}, but the recipe uses "
                 + $"{BuiltInWorld.Of(data.World)}: name the world with --set data.world={known}, or another model");
+    }
+
+    private static void CheckAdapters(Recipe recipe, string folder)
+    {
+        if (recipe.Stages.FirstOrDefault(stage => recipe.AdapterOf(stage) is null) is { } whole
+            && ModelFolder.FindQuantized(folder, ModelFolder.ReadConfig(folder)) is not null)
+            throw new UserError($"stage {whole.Name} trains all weights, but the model is quantized: train an adapter, with --set "
+                + $"'stages.{whole.Name}.adapter={{r: 16, alpha: 32, targets: all-linear}}'");
     }
 
     // The models of others by which stages judge and reward.
@@ -108,6 +116,7 @@ internal static class RunRecipe
             _ = ModelFolder.ReadConfig(folder);
             if (!isPlan)
                 _ = ModelFolder.ReadTokenizer(folder);
+            CheckAdapters(recipe, folder);
         }
         var template = recipe.Model.DialogueTemplate;
         if (template == DialogueTemplate.Auto)
@@ -196,7 +205,8 @@ internal static class RunRecipe
         : Path.Exists(named) ? RecipePaths.Absolute(named) : throw new UserError($"{key}: there is no {Path.GetFullPath(named)}");
 
     private static string? NamedModel(Recipe recipe, string? named, string key) =>
-        named is not null && JudgeRef.Parse(named, recipe) is JudgeRef.Folder folder ? ModelFolderOf(folder.Path, key) : named;
+        named is not null && JudgeRef.Parse(named, recipe) is JudgeRef.Folder folder ? ModelFolderOf(LocalPaths.OfFile(folder.Path), key)
+            : named;
 
     // Training starts from whole weights: an adapter on top of them has to be merged first.
     private static string ModelFolderOf(string named, string key = "model.path")

@@ -7,7 +7,7 @@ using SelfJudge.Answering;
 using SelfJudge.CommandLine;
 using SelfJudge.Hosting.Clustering;
 
-namespace SelfJudge.Client;
+namespace SelfJudge.Jobs.Sessions;
 
 /// <summary>Where a cluster is found: at the gateway of one of its silos, or at the store that knows all of them; one of the two.</summary>
 [JsonConverter(typeof(InFiles))]

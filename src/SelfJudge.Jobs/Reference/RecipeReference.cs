@@ -5,7 +5,7 @@ using System.Text.RegularExpressions;
 using SelfJudge.Preferences.Methods;
 using SelfJudge.Preferences.Recipes;
 
-namespace SelfJudge.Client.Reference;
+namespace SelfJudge.Jobs.Reference;
 
 /// <summary>The reference page of a recipe's keys, generated from the settings that also check them.</summary>
 internal static partial class RecipeReference

@@ -4,7 +4,7 @@ using SelfJudge.CommandLine;
 using SelfJudge.Modeling.Files;
 using SelfJudge.Runs.Folders;
 
-namespace SelfJudge.Client;
+namespace SelfJudge.Jobs.Sessions;
 
 /// <summary>How to reach the silo that executes a run: <c>silo.json</c> in the run's folder, while its process lives.</summary>
 /// <param name="RunId">The key by which the silo knows the run.</param>

@@ -6,8 +6,9 @@ using SelfJudge.Answering.Answers;
 using SelfJudge.Answering.Benchmarks;
 using SelfJudge.Answering.Exercises;
 using SelfJudge.Answering.Models;
-using SelfJudge.Client.Commands;
-using SelfJudge.Hosting;
+using SelfJudge.Answering.Replies;
+using SelfJudge.Jobs.Recipes;
+using SelfJudge.Jobs.Sessions;
 using SelfJudge.Modeling.Checkpoints;
 using SelfJudge.Modeling.Files;
 using SelfJudge.Preferences.Evaluation;
@@ -18,10 +19,10 @@ using SelfJudge.Preferences.Sampling;
 using SelfJudge.Preferences.Templates;
 using SelfJudge.Runs.Folders;
 
-namespace SelfJudge.Client.ModelDemo;
+namespace SelfJudge.Jobs.ModelDemo;
 
 /// <summary>The folder of a demo, and the work that fills it. What it holds already is not made again.</summary>
-internal sealed class DemoFolder(string root, DemoPlan plan, DeviceChoice device, bool verbose, PagesServer pages,
+internal sealed class DemoFolder(string root, DemoPlan plan, DeviceChoice device, bool verbose, IDemoView view,
     CancellationToken cancellation)
 {
     // Every token of the template is paid for twice in every match.
@@ -74,7 +75,7 @@ internal sealed class DemoFolder(string root, DemoPlan plan, DeviceChoice device
         var answerer = new Answerer(answering, sampling, samples, plan.Seed, new MatchPrior());
         var sheet = new AnswerSheet([.. questions.Select(q => (q.Key, q.Prompt))], answerer, In($"answers/{phase}.jsonl"), isJudged);
         if (sheet.ReadDone() < sheet.Count)
-            await Timed(phase, () => SheetView.Complete(phase, sheet, () => Session.Embed(device, verbose), cancellation));
+            await Timed(phase, () => view.Answer(phase, sheet, cancellation));
         return sheet.Answers;
     }
 
@@ -85,10 +86,8 @@ internal sealed class DemoFolder(string root, DemoPlan plan, DeviceChoice device
         var run = new RunFolder(In(phase));
         var recipe = File.Exists(run.Recipe) ? RecipeFile.LoadOfRun(run.Recipe) : NewRecipe(phase, stage, model, exercises(), steps);
         cancellation.ThrowIfCancellationRequested();
-        if (!File.Exists(run.Result)
-            && await RunExecutor.Execute(recipe, run, null, device, verbose, cancellation, pages: pages)
-                is not RunExecutor.Succeeded and var code)
-            throw code == RunExecutor.Cancelled ? new OperationCanceledException() : new UserError($"the demo ended at {phase}");
+        if (!File.Exists(run.Result) && !await view.Train(recipe, run, cancellation))
+            throw new UserError($"the demo ended at {phase}");
         var (output, merged) = (run.OutputOf(recipe, recipe.Stages[0]), In($"merged/{phase}"));
         if (!AdapterFolder.IsAdapter(output))
             return output;
@@ -100,9 +99,11 @@ internal sealed class DemoFolder(string root, DemoPlan plan, DeviceChoice device
     /// <summary>Nats per token of each paragraph of ordinary text, after its first word.</summary>
     public async Task<double[]> TextLosses(string model)
     {
-        await using var loaded = await LoadedModel.Open(Resolve(model), null, device, verbose);
+        await using var session = await Session.Embed(device, verbose);
+        using var client = new ModelClient(session.Grains, Resolve(model), isOneEnough: true);
+        await client.Open();
         var texts = OrdinaryText.Paragraphs.Select(p => new GivenResponse([new Turn(Role.User, p[..p.IndexOf(' ')])], p[p.IndexOf(' ')..]));
-        var scored = await loaded.Client.LogProbs(new LogProbsRequest(loaded.Client.Model.Id, [.. texts], true), cancellation);
+        var scored = await client.LogProbs(new LogProbsRequest(client.Model.Id, [.. texts], true), cancellation);
         return [.. scored.Responses.Select(r => -r.LogProb / r.Tokens)];
     }
 
@@ -116,7 +117,7 @@ internal sealed class DemoFolder(string root, DemoPlan plan, DeviceChoice device
         List<string> settings = [.. plan.SettingsOf(stage), $"data.{(isOnPolicy ? "prompts" : "pairs")}={RunRecipe.Quoted(file)}"];
         if (steps is not null)
             settings.Add($"stages.{stage}.steps={steps}");
-        Console.WriteLine($"\n{phase}");
+        Notes.Report($"\n{phase}");
         return RunRecipe.Load(DemoPlan.RecipeOf(stage), model, [], [In("judge.yaml")], settings).Recipe;
     }
 

@@ -2,18 +2,20 @@ using System.Net;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using SelfJudge.Answering;
-using SelfJudge.Client.Commands;
 using SelfJudge.CommandLine;
 using SelfJudge.Hosting;
 using SelfJudge.Hosting.Clustering;
 using SelfJudge.Modeling.Hosting;
+using SelfJudge.Modeling.Native;
 using SelfJudge.Runs.Folders;
 
-namespace SelfJudge.Client;
+namespace SelfJudge.Jobs.Sessions;
 
 /// <summary>A connection to grains: to a named cluster, or to a silo that this process starts for itself.</summary>
 internal sealed class Session : IAsyncDisposable
 {
+    private static bool _hasToldOfRounding;
+
     private readonly IAsyncDisposable? _silo;
     private readonly IHost? _client;
     private FolderLock? _lock;
@@ -94,8 +96,10 @@ internal sealed class Session : IAsyncDisposable
 
     private static async Task<SelfJudgeServer> Start(string? storage, DeviceChoice device, bool verbose)
     {
-        if (device.Dtype == WeightDtype.Rounded)
-            Console.Error.WriteLine($"--dtype rounded: {WeightDtypes.Rounding}");
+        if (TorchRuntime.Problem is { } problem)
+            throw new UserError(problem);
+        if (device.Dtype == WeightDtype.Rounded && !Interlocked.Exchange(ref _hasToldOfRounding, true))
+            Notes.Say($"--dtype rounded: {WeightDtypes.Rounding}");
         var host = new ModelHostOptions { Name = EmbeddedHost, Device = device.Device, Dtype = device.Dtype };
         var server = SelfJudgeServer.Build(new ServerOptions
         {

@@ -1,7 +1,7 @@
 using SelfJudge.Abstractions;
 using SelfJudge.Answering;
 
-namespace SelfJudge.Client;
+namespace SelfJudge.Jobs.Outputs;
 
 /// <summary>The file that <c>--out</c> names, looked at before any work is done for it.</summary>
 internal static class OutputFile

@@ -3,7 +3,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using SelfJudge.Abstractions;
 
-namespace SelfJudge.Client;
+namespace SelfJudge.Jobs.Sessions;
 
 /// <summary>An authority of one's own in a folder: it signs the certificates of a cluster's silos and clients, and nothing else.</summary>
 internal sealed class CertificateAuthority : IDisposable

@@ -2,7 +2,7 @@ using SelfJudge.Abstractions;
 using SelfJudge.Answering;
 using SelfJudge.Runs.Folders;
 
-namespace SelfJudge.Client;
+namespace SelfJudge.Jobs.Sessions;
 
 /// <summary>Keeps other processes from executing anything in a folder, until it is disposed or the process ends, and tells them who
 /// does.</summary>

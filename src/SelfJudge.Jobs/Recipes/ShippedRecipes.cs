@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 using SelfJudge.Answering;
 using SelfJudge.Preferences.Recipes;
 
-namespace SelfJudge.Client;
+namespace SelfJudge.Jobs.Recipes;
 
 /// <summary>The recipes that come with the program. A command that takes a recipe's file takes their names too.</summary>
 internal static partial class ShippedRecipes

@@ -2,7 +2,7 @@ using SelfJudge.Preferences.Recipes;
 using SelfJudge.Runs.Folders;
 using SelfJudge.Runs.Logs;
 
-namespace SelfJudge.Client;
+namespace SelfJudge.Jobs.Sessions;
 
 /// <summary>Where a run stands, as far as its folder tells.</summary>
 /// <param name="State">completed, running, in a cluster, which knows more, or stopped.</param>

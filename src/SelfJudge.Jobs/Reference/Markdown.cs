@@ -1,4 +1,4 @@
-namespace SelfJudge.Client.Reference;
+namespace SelfJudge.Jobs.Reference;
 
 /// <summary>Plain text in a page of Markdown.</summary>
 internal static class Markdown

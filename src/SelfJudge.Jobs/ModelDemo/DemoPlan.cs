@@ -1,9 +1,10 @@
 using SelfJudge.Answering;
+using SelfJudge.Jobs.Recipes;
 using SelfJudge.Preferences.Methods;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Preferences.Sampling;
 
-namespace SelfJudge.Client.ModelDemo;
+namespace SelfJudge.Jobs.ModelDemo;
 
 /// <summary>What decides the result of <c>demo --model</c>.</summary>
 /// <param name="Model">The folder of the model that it starts from.</param>

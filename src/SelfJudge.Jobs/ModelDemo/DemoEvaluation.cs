@@ -4,7 +4,7 @@ using SelfJudge.Answering.Exercises;
 using SelfJudge.Preferences.Sampling;
 using SelfJudge.Preferences.Statistics;
 
-namespace SelfJudge.Client.ModelDemo;
+namespace SelfJudge.Jobs.ModelDemo;
 
 /// <summary>How one model did on one set of questions, by its greedy answer or by a tournament.</summary>
 /// <param name="Versus">Whose greedy answers it is compared with: the control's, or for a tournament its own model's.</param>

@@ -1,9 +1,10 @@
+using SelfJudge.Answering;
 using SelfJudge.Modeling.Checkpoints;
 using SelfJudge.Preferences.Data;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Runs.Planning;
 
-namespace SelfJudge.Client;
+namespace SelfJudge.Jobs.Recipes;
 
 /// <summary>What a run's user is told of its data before the first step.</summary>
 internal static class DataNotes
@@ -14,14 +15,14 @@ internal static class DataNotes
     public static void PrintSkipped(DataReport report)
     {
         foreach (var note in report.Notes)
-            Console.WriteLine($"  note: {note}");
+            Notes.Report($"  note: {note}");
         foreach (var (reason, rows) in report.Skipped)
-            Console.WriteLine($"  skipped {rows.Count}: {reason}: "
+            Notes.Report($"  skipped {rows.Count}: {reason}: "
                 + $"{string.Join(", ", rows.Places.Take(PlacesShown))}{(rows.Count > PlacesShown ? ", …" : "")}");
         foreach (var problem in report.Problems)
-            Console.WriteLine($"    {problem}");
+            Notes.Report($"    {problem}");
         if (report.Malformed > report.Problems.Count)
-            Console.WriteLine($"    and {report.Malformed - report.Problems.Count} more");
+            Notes.Report($"    and {report.Malformed - report.Problems.Count} more");
     }
 
     /// <summary>What does not fit: steps larger than the data, and text that is cut.</summary>
@@ -40,14 +41,14 @@ internal static class DataNotes
             var lengths = DataFit.Lengths(recipe, data, encoder);
             notes.AddRange(lengths);
             if (lengths.Count == 0)
-                Console.WriteLine($"lengths: all sampled data fits into {encoder.MaxLength:N0} tokens");
+                Notes.Report($"lengths: all sampled data fits into {encoder.MaxLength:N0} tokens");
             foreach (var shares in DataFit.LossShares(recipe, data, encoder))
-                Console.WriteLine($"loss: {shares.Text}");
+                Notes.Report($"loss: {shares.Text}");
         }
         foreach (var note in notes)
             if (note.IsWarning)
-                Console.Error.WriteLine($"warning: {note.Text}");
+                Notes.Say($"warning: {note.Text}");
             else
-                Console.WriteLine($"lengths: {note.Text}");
+                Notes.Report($"lengths: {note.Text}");
     }
 }
