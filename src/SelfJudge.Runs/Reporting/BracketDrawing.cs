@@ -20,10 +20,11 @@ internal static class BracketDrawing
         var svg = new StringBuilder();
         foreach (var entrant in entrants)
         {
-            var weight = bracket.Standing.Contains(entrant) ? "700" : "400";
+            // Bold letters are wider.
+            var (weight, letters) = bracket.Standing.Contains(entrant) ? ("700", 56) : ("400", 64);
             svg.Append(CultureInfo.InvariantCulture,
                 $"<text class=leaf x={LeafWidth - 6} y={place[entrant].Y + 4:0.#} text-anchor=end "
-                + $"font-weight={weight}>{SvgChart.Text(Shorten(result.Responses[entrant]))}<title>"
+                + $"font-weight={weight}>{SvgChart.Text(Shorten(result.Responses[entrant], letters))}<title>"
                 + $"{SvgChart.Text(result.Responses[entrant])}</title></text>");
         }
         foreach (var match in bracket.Matches)
@@ -68,5 +69,5 @@ internal static class BracketDrawing
         : $"log-odds of the first by the judge {match.Verdict.LogOdds:+0.00;-0.00}, by likelihood "
             + $"{match.Verdict.Prior:+0.00;-0.00}{(match.Verdict.IsOverruled ? ", which decided against the judge" : "")}; ";
 
-    private static string Shorten(string text) => text.Length <= 68 ? text : text[..67] + "…";
+    private static string Shorten(string text, int letters) => text.Length <= letters ? text : text[..(letters - 1)] + "…";
 }
