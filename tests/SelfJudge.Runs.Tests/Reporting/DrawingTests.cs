@@ -69,7 +69,7 @@ public sealed class DrawingTests
         Assert.Equal(3, Regex.Count(svg, "class=\"lost\""));
         Assert.Equal(["0.90", "same", "0.65 ≠"], Regex.Matches(svg, "class=score.*?>(.*?)<title>").Select(m => m.Groups[1].Value));
         Assert.Single(Regex.Matches(svg, "font-weight=700"));
-        Assert.Contains(new string('d', 63) + "…<title>" + new string('d', 100), svg);
+        Assert.Contains(">" + new string('d', 55) + "…<title>" + new string('d', 100), svg);
         Assert.Contains("a &amp; b", svg);
         Assert.Contains("identical completions, not judged", svg);
     }
