@@ -102,12 +102,20 @@ public sealed class ServeTests : IDisposable
         Task<string[]> Several() => Task.WhenAll(Ask(address, "llama", stream: true), Ask(address, "llama", stream: true),
             Ask(address, "llama@2", stream: false), Ask(address, "llama@2", stream: false));
         var undisturbed = await Several();
-        var (before, asking) = (await second.SampledTokens(), Several());
-        while (await second.SampledTokens() < before + 10)
-            await Task.Delay(50);
-        await second.Kill();
-        Assert.False(asking.IsCompleted);
-        Assert.Equal(undisturbed, await asking);
+        var killing = KillWhenBusy(await second.SampledTokens());
+        // One round of requests follows another, so that some are under way however late the kill comes.
+        do
+            Assert.Equal(undisturbed, await Several());
+        while (!killing.IsCompleted);
+        await killing;
+        Assert.Equal(undisturbed, await Several());
+
+        async Task KillWhenBusy(double before)
+        {
+            while (await second.SampledTokens() < before + 10)
+                await Task.Delay(50);
+            await second.Kill();
+        }
     }
 
     private ConsoleProcess Serve(string[] environment, params string[] options) => ConsoleProcess.Start("env", _folder.Path,
