@@ -15,6 +15,21 @@ public sealed class ScoreTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
+    public async Task Rows_of_ids_are_scored_by_an_adapter_on_random_weights()
+    {
+        var recipe = _folder.Write("random.yaml", "data: {world_pairs: 200}",
+            "model: {init: {hidden_size: 16, intermediate_size: 32, layers: 1, heads: 2, key_value_heads: 2, max_positions: 128}}",
+            "judge: {held_out_pairs: 2}",
+            "stages: [{name: DPO, method: dpo, steps: 2, prompts: 2, learning_rate: 1e-2, adapter: {r: 2}, evaluate: false}]");
+        var trained = await _folder.Client("train", recipe, "--out", "run");
+        Assert.True(trained.ExitCode == 0, trained.ToString());
+        var rows = _folder.Write("ids.jsonl", """{"prompt_ids": [3, 40], "chosen_ids": [41, 42], "rejected_ids": [43]}""");
+        var ended = await _folder.Client("score", "--model", "run", "--data", rows, "--out", Scores);
+        Assert.True(ended.ExitCode == 0, ended.ToString());
+        Assert.NotEqual((double)Lines()[0]["ref_chosen_logp"]!, (double)Lines()[0]["policy_chosen_logp"]!);
+    }
+
+    [Fact]
     public async Task Rows_of_ids_need_no_tokenizer()
     {
         var bare = Directory.CreateDirectory(_folder["bare"]).FullName;

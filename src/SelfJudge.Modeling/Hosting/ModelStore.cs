@@ -176,11 +176,12 @@ internal sealed class ModelStore(ModelHostOptions options, HostDevice device, Ti
     private HostedModel Read(string id, ModelSource source)
     {
         var named = source.DialogueTemplate;
+        var idsOnly = named == ModelFolder.IdsOnly ? DialogueTemplate.Plain with { Name = named } : null;
         if (source.Initial is { } initial)
         {
             var drawn = DecoderWeights.Random(initial.Config, initial.Seed, device.Torch, device.FrozenType);
             return NewModel(id, new SharedWeights(drawn), null, initial.Tokenizer,
-                named == DialogueTemplate.Auto ? DialogueTemplate.World : DialogueTemplate.ByName(named));
+                idsOnly ?? (named == DialogueTemplate.Auto ? DialogueTemplate.World : DialogueTemplate.ByName(named)));
         }
         var folder = source.Folder ?? throw new ArgumentException($"model '{id}': neither a folder nor an initial model is given");
         if (source.Base is { } baseId)
@@ -195,11 +196,9 @@ internal sealed class ModelStore(ModelHostOptions options, HostDevice device, Ti
                     : DialogueTemplate.ByName(named));
         }
         var config = ModelFolder.ReadConfig(folder);
-        var isIdsOnly = named == ModelFolder.IdsOnly;
-        var text = isIdsOnly ? new WordLevelTokenizer([WordLevelTokenizer.EndOfText, WordLevelTokenizer.Unknown], [])
+        var text = idsOnly is not null ? new WordLevelTokenizer([WordLevelTokenizer.EndOfText, WordLevelTokenizer.Unknown], [])
             : ModelFolder.ReadTokenizer(folder, config);
-        var dialogue = isIdsOnly ? DialogueTemplate.Plain with { Name = named }
-            : ModelFolder.ReadDialogue(folder, text, named, source.Date ?? time.GetLocalNow());
+        var dialogue = idsOnly ?? ModelFolder.ReadDialogue(folder, text, named, source.Date ?? time.GetLocalNow());
         // Sampling stops at whatever may end an answer: the configuration's tokens, and the template's.
         var ending = new PromptEncoder(text, dialogue, config.MaxPositionEmbeddings).EosToken;
         var ends = config.EosTokenIds.Union(ModelFolder.ReadGenerationEos(folder)).Append(ending).Distinct();
