@@ -23,7 +23,14 @@ public static class CommandLineProgram
     {
         // The code pages of Windows cannot hold all that a model writes.
         if (OperatingSystem.IsWindows())
-            Console.OutputEncoding = Console.InputEncoding = new UTF8Encoding(encoderShouldEmitUTF8Identifier: false);
+            try
+            {
+                Console.OutputEncoding = Console.InputEncoding = new UTF8Encoding(encoderShouldEmitUTF8Identifier: false);
+            }
+            catch (IOException)
+            {
+                // A service has no console.
+            }
         Terminal.Guard();
         root.Add(Verbose);
         Options.RefuseEmptyTexts(root);
