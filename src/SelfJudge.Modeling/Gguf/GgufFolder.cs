@@ -10,7 +10,7 @@ public static class GgufFolder
 {
     public const string Extension = ".gguf";
 
-    /// <summary>The file's folder in the user's local application data. It is written if it is missing or older than the file.</summary>
+    /// <summary>The file's folder in the user's local application data. It is written if it is missing or the file has changed.</summary>
     /// <exception cref="InvalidDataException">The file is damaged, or has what is not supported.</exception>
     public static string Of(string file)
     {
@@ -26,7 +26,6 @@ public static class GgufFolder
     internal static void Write(string file, string folder)
     {
         var header = GgufHeader.Read(file);
-        Directory.CreateDirectory(Path.GetDirectoryName(folder)!);
         AtomicFolder.Write(folder, temporary => GgufHeader.Naming(file, () =>
         {
             File.WriteAllText(Path.Combine(temporary, "config.json"), GgufConfig.Of(file, header).ToString());

@@ -52,8 +52,7 @@ internal static class GgufTokenizerFiles
         var (model, splitter) = (keys.Text(Prefix + "model"), keys.Text(Prefix + "pre"));
         var (steps, ignoresMerges) = (model == "gpt2" ? GgufVocabulary.StepsOf(splitter) : null)
             ?? throw new InvalidDataException($"its tokenizer ({model}, {splitter ?? "no way to split"}) is not supported: put the file "
-                + $"into "
-                + "a folder with the model's own config.json and tokenizer");
+                + "into a folder with the model's own config.json and tokenizer");
         object ByteLevel(bool splits) => new { type = "ByteLevel", add_prefix_space = false, trim_offsets = true, use_regex = splits };
         object[] pretokenizers = steps switch
         {

@@ -53,9 +53,7 @@ public sealed class GgufExportTests : GgufTests
     [MemberData(nameof(Tokenizers))]
     public void Llama_cpp_finds_the_same_token_ids(string source, string? leftOut)
     {
-        using var weights = Model("llama", """{"num_hidden_layers": 1}""", source);
-        if (leftOut is not null)
-            File.Delete(Folder.In($"model/{leftOut}"));
+        using var weights = Model("llama", """{"num_hidden_layers": 1}""", source, leftOut);
         GgufExport.Write(Folder.In("model"), null, GgufType.Q8, Folder.In("model.gguf"));
         var tokenizer = ModelFolder.ReadTokenizer(Folder.In("model"));
         using var read = LLamaWeights.LoadFromFile(new ModelParams(Folder.In("model.gguf")) { VocabOnly = true });

@@ -34,9 +34,7 @@ public sealed class GgufImportTests : GgufTests
     [MemberData(nameof(Tokenizers))]
     public void The_file_alone_gives_the_token_ids_of_llama_cpp(string source, string? leftOut)
     {
-        using var weights = Model("llama", """{"num_hidden_layers": 1}""", source);
-        if (leftOut is not null)
-            File.Delete(Folder.In($"model/{leftOut}"));
+        using var weights = Model("llama", """{"num_hidden_layers": 1}""", source, leftOut);
         File.WriteAllText(Folder.In("model/chat_template.jinja"), "{{ messages[0].content }} → ");
         GgufExport.Write(Folder.In("model"), null, GgufType.Q8, Target);
         GgufFolder.Write(Target, Folder.In("read"));

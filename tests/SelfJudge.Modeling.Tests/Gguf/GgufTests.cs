@@ -121,10 +121,10 @@ public abstract class GgufTests : IDisposable
     }
 
     // Writes the folder "model". Its embeddings have rows that no token has, as those of Qwen do.
-    protected DecoderWeights Model(string type, string keys, string tokenizer = "gpt2")
+    protected DecoderWeights Model(string type, string keys, string tokenizer = "gpt2", string? leftOut = null)
     {
         var folder = Directory.CreateDirectory(Folder.In("model")).FullName;
-        foreach (var file in Directory.GetFiles(TestData.Path(tokenizer), "tokenizer*"))
+        foreach (var file in Directory.GetFiles(TestData.Path(tokenizer), "tokenizer*").Where(file => Path.GetFileName(file) != leftOut))
             File.WriteAllBytes(Path.Combine(folder, Path.GetFileName(file)), File.ReadAllBytes(file));
         var config = JsonSerializer.SerializeToNode(new
         {
