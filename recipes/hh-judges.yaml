@@ -1,5 +1,5 @@
 # Three ways to learn people's preferences, as in Table 2 of the paper: a reward model, a judge alone, and JSFT.
-# Each learns from 448 pairs and is measured on the same held-out pairs. The rates suit a model of 135 M parameters.
+# Each learns from 448 pairs and is measured on the same held-out pairs. The rates have not been tuned.
 #   selfjudge train hh-judges --model MODEL --data hh-rlhf/helpful-base/test.jsonl.gz
 name: hh-judges
 seed: 1
