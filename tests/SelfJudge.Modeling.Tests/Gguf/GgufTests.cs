@@ -13,6 +13,7 @@ using LoraAdapter = SelfJudge.Modeling.Decoders.LoraAdapter;
 namespace SelfJudge.Modeling.Tests.Gguf;
 
 /// <summary>Small models of every family, and llama.cpp as the oracle.</summary>
+[Collection("llama.cpp")] // one at a time: the library has global state
 public abstract class GgufTests : IDisposable
 {
     protected static readonly int[] Ids = TestModels.Tokens(16, 3, 256);

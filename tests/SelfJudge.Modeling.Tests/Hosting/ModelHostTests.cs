@@ -205,11 +205,14 @@ public sealed class ModelHostTests : IAsyncLifetime
     public async Task A_cancelled_request_ends_and_the_others_go_on()
     {
         using var cancellation = new CancellationTokenSource();
+        // The host is held, or it could be done before the request is cancelled.
+        var held = _host.RunExclusive("base", () => cancellation.Token.WaitHandle.WaitOne());
         var dropped = _host.SampleAsync("base",
             Prompt(1) with { Options = Options with { MaxNewTokens = 80 }, Seeds = [.. Enumerable.Range(0, 50).Select(i => (ulong)i)] },
             null, cancellation.Token);
         var kept = _host.SampleAsync("base", Prompt(2), null, default);
         await cancellation.CancelAsync();
+        Assert.True(await held);
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => dropped);
         Assert.NotEmpty(await kept);
     }

@@ -1,6 +1,5 @@
 using System.Runtime.InteropServices;
 using SelfJudge.Modeling.Native;
-using SelfJudge.Modeling.Planning;
 
 namespace SelfJudge.Modeling.Tests.Native;
 
@@ -17,7 +16,6 @@ public sealed unsafe class NativeHeapTests
         Assert.SkipUnless(OperatingSystem.IsLinux(), "the heap of glibc is Linux's");
         NativeHeap.KeepFreed();
         NativeHeap.GiveBack();
-        var before = ProcessMemory.Resident!.Value;
         var blocks = new nint[Blocks];
         for (var i = 0; i < Blocks; i++)
         {
@@ -26,10 +24,22 @@ public sealed unsafe class NativeHeapTests
         }
         foreach (var block in blocks)
             NativeMemory.AlignedFree((void*)block);
-        Assert.True(ProcessMemory.Resident - before > Most);
+        Assert.True(blocks.Sum(ResidentBytes) > Most);
         NativeHeap.GiveBack();
-        Assert.True(ProcessMemory.Resident - before < Most);
+        Assert.True(blocks.Sum(ResidentBytes) < Most);
     }
+
+    // Of the block's own pages: the size of the whole process also changes while the runtime gives back what earlier tests took.
+    private static long ResidentBytes(nint block)
+    {
+        var page = Environment.SystemPageSize;
+        var pages = new byte[BlockBytes / page - 1];
+        var isMapped = InCore((block + page - 1) / page * page, (nuint)(pages.Length * page), pages) == 0;
+        return isMapped ? (long)page * pages.Count(state => (state & 1) == 1) : 0;
+    }
+
+    [DllImport("libc", EntryPoint = "mincore")]
+    private static extern int InCore(nint start, nuint bytes, [Out] byte[] pages);
 
     /// <summary>What other tests unload gives back what this one has freed.</summary>
     [CollectionDefinition(nameof(Alone), DisableParallelization = true)]
