@@ -2,11 +2,11 @@ namespace SelfJudge.Bench;
 
 /// <summary>One line of the table.</summary>
 /// <param name="Name">What was measured.</param>
-/// <param name="Value">The median over the rounds.</param>
+/// <param name="Value">The median over the rounds; null where it was not measured.</param>
 /// <param name="Ratio">The median over the rounds of the ratio within a round; null where the line is only what others are ratios
 /// of.</param>
 /// <param name="RatioOf">What is divided by what.</param>
-internal sealed record Figure(string Name, double Value, string Unit, double? Ratio = null, string RatioOf = "", Target? Target = null)
+internal sealed record Figure(string Name, double? Value, string Unit, double? Ratio = null, string RatioOf = "", Target? Target = null)
 {
     /// <summary>The ratio in every round, to show its spread.</summary>
     public IReadOnlyList<double> RatioByRound { get; init; } = [];

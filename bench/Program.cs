@@ -6,7 +6,7 @@ using SelfJudge.Bench.Measures;
 var soakSteps = Soak.DefaultSteps;
 string? modelFolder = null, ggufFile = null;
 var grainRounds = GrainsAgainstLoop.DefaultRounds;
-var interpreter = "python3";
+var (interpreter, rehearses) = ("python3", false);
 var (scalePrompts, scaleDevices) = (Scale.DefaultPrompts, Scale.DefaultDevices);
 Benchmark[] benchmarks =
 [
@@ -24,6 +24,7 @@ Benchmark[] benchmarks =
     new(RealTypes.Name, "a published model by the type of its weights", bench => RealTypes.Measure(bench, modelFolder!)),
     new(Pages.Name, "a run while pages follow it, and the page of a large run", Pages.Measure),
     new(Serving.Name, "requests over HTTP against the model host alone", Serving.Measure),
+    new(Gpu.Name, "a GPU against transformers", _ => Gpu.Measure(interpreter, rehearses)),
     new(Soak.Name, "memory over a long run", _ => Soak.Measure(soakSteps)),
 ];
 
@@ -50,7 +51,7 @@ steps.Validators.Add(result =>
 });
 var python = new Option<string>("--python")
 {
-    Description = $"The interpreter, with PyTorch, of {AgainstPyTorch.Name}.",
+    Description = $"The interpreter, with PyTorch, of {AgainstPyTorch.Name} and {Gpu.Name}.",
     DefaultValueFactory = _ => interpreter
 };
 var prompts = new Option<int>("--prompts")
@@ -76,16 +77,19 @@ devices.Validators.Add(result =>
 var model = new Option<DirectoryInfo>("--model") { Description = $"The Hugging Face folder of {RealModel.Name} and {RealTypes.Name}." };
 var gguf = new Option<FileInfo>("--gguf") { Description = "The same model for llama.cpp, not quantized." };
 var once = new Option<bool>("--once") { Description = "One round of grains: enough to compare the losses, too few to time them." };
+var gpu = new Option<bool>("--gpu") { Description = $"Short for --only {Gpu.Name}." };
+var rehearse = new Option<bool>("--rehearse") { Description = $"Runs {Gpu.Name} on the CPU with a tiny model, to check that it works." };
 var root = new RootCommand("Benchmarks of SelfJudge.Actors: every figure a ratio measured in this run.") { only, steps, prompts, devices,
-    once, python, model.AcceptExistingOnly(), gguf.AcceptExistingOnly(), output };
+    once, gpu, rehearse, python, model.AcceptExistingOnly(), gguf.AcceptExistingOnly(), output };
 root.SetAction(async (parse, cancellation) =>
 {
-    (soakSteps, interpreter) = (parse.GetValue(steps), parse.GetValue(python)!);
+    (soakSteps, interpreter, rehearses) = (parse.GetValue(steps), parse.GetValue(python)!, parse.GetValue(rehearse));
     grainRounds = parse.GetValue(once) ? 1 : grainRounds;
     (scalePrompts, scaleDevices) = (parse.GetValue(prompts), parse.GetValue(devices));
-    var chosen = parse.GetValue(only) is { Length: > 0 } names ? benchmarks.Where(b => names.Contains(b.Name))
+    string[] names = [.. parse.GetValue(only) ?? [], .. parse.GetValue(gpu) || rehearses ? [Gpu.Name] : Array.Empty<string>()];
+    var chosen = names.Length > 0 ? benchmarks.Where(b => names.Contains(b.Name))
         : benchmarks.Where(b => b.Name is not (Soak.Name or Scale.Name or Pages.Name or Serving.Name or AgainstPyTorch.Name
-            or RealModel.Name or RealTypes.Name));
+            or RealModel.Name or RealTypes.Name or Gpu.Name));
     (modelFolder, ggufFile) = (parse.GetValue(model)?.FullName, parse.GetValue(gguf)?.FullName);
     try
     {
@@ -122,4 +126,9 @@ var served = new Argument<string>("run");
 serve.Add(served);
 serve.SetAction(parse => Pages.Serve(parse.GetRequiredValue(served)));
 root.Add(serve);
+var work = new Command(GpuWork.Command) { Hidden = true };
+var described = new Argument<string>("json");
+work.Add(described);
+work.SetAction(parse => GpuWork.Run(parse.GetRequiredValue(described)));
+root.Add(work);
 return await root.Parse(args).InvokeAsync();

@@ -11,6 +11,8 @@ internal sealed record Benchmark(string Name, string Description, Func<Workbench
 /// <summary>Runs benchmarks and shows what they found: a table on the console, the same as JSON in a file.</summary>
 internal static class Report
 {
+    private const string NotMeasured = "not measured";
+
     private static readonly JsonSerializerOptions Json =
         new() { WriteIndented = true, PropertyNamingPolicy = JsonNamingPolicy.SnakeCaseLower };
 
@@ -43,8 +45,8 @@ internal static class Report
             foreach (var (i, figure) in figures.Index())
                 table.AddRow([.. new[]
                 {
-                    i == 0 ? benchmark.Name : "", figure.Name, Digits(figure.Value), figure.Unit,
-                        figure.Ratio is { } ratio ? Digits(ratio) : "", figure.RatioOf,
+                    i == 0 ? benchmark.Name : "", figure.Name, figure.Value is { } value ? Digits(value) : NotMeasured, figure.Unit,
+                    figure.Ratio is { } ratio ? Digits(ratio) : figure.RatioOf.Length > 0 ? NotMeasured : "", figure.RatioOf,
                     figure is { Target: { } target, Ratio: { } reached } ? $"{target} {(target.IsMet(reached) ? "met" : "missed")}" : "",
                 }.Select(Markup.Escape)]);
         }

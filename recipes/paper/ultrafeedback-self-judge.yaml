@@ -13,7 +13,7 @@ model:
   path: jm-merged              # policy, reference and judge at once; --model names it
   dialogue_template: paper-ultrafeedback   # Table 12, with the system message of UltraFeedback (Table 13)
   max_length: 2048             # Table 11; a prompt keeps its last 2048 − 768 tokens
-  max_active_sequences: 16     # saves memory: generates this many of a step's 128 answers at once, at up to 2 GB of cache each
+  max_active_sequences: 16     # saves memory: generates this many of a step's 128 answers at once, at about 1 GB of cache each
 
 judge:
   templates: [ultrafeedback]   # Table 15, in both orders

@@ -7,9 +7,9 @@ namespace SelfJudge.Modeling.Decoders;
 /// <summary>
 /// A decoder: an embedding, layers of blocks, a final norm and a head; base weights and, where given, an adapter beside them. The
 /// gradient is written out by hand next to the forward pass: it keeps what it needs and nothing else, adds straight into the gradient
-/// buffer, and leaves no graph of temporaries to the collector. Activations, gradients and adapters are float32; base weights that are
-/// not trained may be bfloat16 or quantized. Shapes: T packed tokens, D hidden size. All calls happen inside a dispose scope, on one thread
-/// at a time per scope.
+/// buffer, and leaves no graph of temporaries to the collector. Base weights that are not trained may be bfloat16 or quantized,
+/// and the kernels choose the type of activations; hidden states, gradients and adapters are float32. Shapes: T packed tokens, D hidden
+/// size. All calls happen inside a dispose scope, on one thread at a time per scope.
 /// </summary>
 /// <param name="positions">The longest sequence, where that is to be other than the configuration's.</param>
 public sealed class DecoderModel(DecoderWeights weights, LoraAdapter? adapter, IKernels kernels, int? positions = null)
@@ -37,21 +37,42 @@ public sealed class DecoderModel(DecoderWeights weights, LoraAdapter? adapter, I
     {
         if (tape is not null && batch.Prefixes is not null)
             throw new ArgumentException("no gradient is taken of sequences whose beginnings a cache holds: pack them whole");
-        return Hidden(PassOf(batch, Packed(batch)), tape, null);
+        return Hidden(batch, Packed(batch), tape, null);
     }
 
     /// <summary>
     /// The same for some of the rows [rows, D]. Of the others nothing is computed in the last layer but its first product, of which
     /// the keys and values are needed.
     /// </summary>
-    public Tensor HiddenOf(PackedBatch batch, int[] rows) => Hidden(PassOf(batch, Packed(batch)), null, rows);
+    public Tensor HiddenOf(PackedBatch batch, int[] rows) => Hidden(batch, Packed(batch), null, rows);
 
     /// <summary>
     /// Hidden states [T, D] of sequences continued from their cache slots, to which the new tokens are appended; with
     /// <paramref name="rows"/>, those of these rows as in <see cref="HiddenOf"/>.
     /// </summary>
     public Tensor Hidden(PackedBatch batch, KvCache cache, int[] slots, int[]? rows = null) =>
-        Hidden(PassOf(batch, Cached(batch, cache, slots)), null, rows);
+        Hidden(batch, Cached(batch, cache, slots), null, rows);
+
+    /// <summary>The same for whole prompts, whose keys and values go to the slots of a <see cref="SlotCache"/>.</summary>
+    internal Tensor Hidden(PackedBatch batch, SlotCache cache, int[] slots, int[]? rows)
+    {
+        var keep = cache.Writer(batch, slots);
+        return Hidden(batch, (kernels, layer, heads, qkv, asked) =>
+        {
+            keep(layer, qkv);
+            return kernels.Attend(qkv, heads, batch.Offsets, rows: asked);
+        }, null, rows);
+    }
+
+    /// <summary>The model's step from tokens to the next logits as a script; null if one of its blocks has none.</summary>
+    internal StepScript? ScriptOfStep()
+    {
+        if (!Layer.HaveScripts(Config))
+            return null;
+        var script = new StepScript(Weights, Adapter, layer => _rotary[layer]);
+        script.End(Weights.Layers.Aggregate(script.Embed(), (x, layer) => layer.Script(script, x)));
+        return script;
+    }
 
     /// <summary>
     /// Adds the gradient of every trained parameter, given that of the hidden states [T, D]. Base weights are trained
@@ -59,9 +80,10 @@ public sealed class DecoderModel(DecoderWeights weights, LoraAdapter? adapter, I
     /// </summary>
     public void Backward(Tape tape, Tensor dHidden, DecoderWeights? @base, LoraAdapter? adapterGradient)
     {
-        var pass = PassOf(tape.Batch, Packed(tape.Batch)) with { Gradient = @base, AdapterGradient = adapterGradient };
-        var dX = Ops.ZerosLike(dHidden);
-        pass.NormBackward(TensorNames.FinalNorm, dHidden, tape.Last!, dX);
+        using var tensors = new PassTensors();
+        var pass = PassOf(tape.Batch, Packed(tape.Batch), tensors) with { Gradient = @base, AdapterGradient = adapterGradient };
+        var dX = Ops.ZerosLike(tape.Last!);
+        pass.NormBackward(TensorNames.FinalNorm, Ops.To(dHidden, dX.dtype), tape.Last!, dX);
         for (var i = Weights.Layers.Count - 1; i >= 0; i--)
         {
             using var scope = Ops.Scope();
@@ -121,13 +143,16 @@ public sealed class DecoderModel(DecoderWeights weights, LoraAdapter? adapter, I
             matrix.Release();
     }
 
-    private LayerPass PassOf(PackedBatch batch, Attend attend) => new(Weights, Adapter, Kernels, layer => _rotary[layer], batch, attend);
+    private LayerPass PassOf(PackedBatch batch, Attend attend, PassTensors tensors) =>
+        new(Weights, Adapter, Kernels.ForPass(tensors), layer => _rotary[layer], batch, attend);
 
-    private Tensor Hidden(LayerPass pass, Tape? tape, int[]? rows)
+    private Tensor Hidden(PackedBatch batch, Attend attend, Tape? tape, int[]? rows)
     {
-        if (pass.Batch.Positions.Length > 0 && pass.Batch.Positions.Max() is var last && last >= _positions)
+        if (batch.Positions.Length > 0 && batch.Positions.Max() is var last && last >= _positions)
             throw new ArgumentException($"a sequence of {last + 1} tokens is longer than the {_positions} positions of the model");
-        var x = Scaled(Embed(pass.Batch.Tokens), Config.EmbeddingScale);
+        using var tensors = new PassTensors();
+        var pass = PassOf(batch, attend, tensors);
+        var x = Scaled(Embed(batch.Tokens), Config.EmbeddingScale);
         foreach (var layer in Weights.Layers)
         {
             var entered = x;
@@ -139,7 +164,7 @@ public sealed class DecoderModel(DecoderWeights weights, LoraAdapter? adapter, I
         }
         if (tape is not null)
             tape.Last = x;
-        return pass.Norm(TensorNames.FinalNorm, x);
+        return Ops.To(pass.Norm(TensorNames.FinalNorm, x), ScalarType.Float32);
     }
 
     private static Tensor Through(Layer layer, LayerPass pass, Tensor x, Tape? tape)
@@ -175,24 +200,24 @@ public sealed class DecoderModel(DecoderWeights weights, LoraAdapter? adapter, I
     }
 
     // Within the batch's own sequences, and what a prefix cache has of them and is given.
-    private Attend Packed(PackedBatch batch) => (layer, heads, qkv, rows) =>
+    private static Attend Packed(PackedBatch batch) => (kernels, layer, heads, qkv, rows) =>
     {
         HeldRows? held = null;
         if (batch.Prefixes is { } prefixes)
         {
             held = new HeldRows(prefixes.Cache.Layer(layer), prefixes.Offsets, prefixes.Held);
-            Kernels.CopyKeysValues(qkv, heads, prefixes.Computed, held.KeysValues, prefixes.Places);
+            kernels.CopyKeysValues(qkv, heads, prefixes.Computed, held.KeysValues, prefixes.Places);
         }
-        return Kernels.Attend(qkv, heads, batch.Offsets, batch.Shared, held, rows);
+        return kernels.Attend(qkv, heads, batch.Offsets, batch.Shared, held, rows);
     };
 
     // To all that the slots hold, to which the batch is appended.
-    private Attend Cached(PackedBatch batch, KvCache cache, int[] slots)
+    private static Attend Cached(PackedBatch batch, KvCache cache, int[] slots)
     {
         var lengths = Array.ConvertAll(slots, cache.Length);
         int[][] blocks = [.. slots.Select((slot, i) => cache.Extend(slot, batch.Offsets[i + 1] - batch.Offsets[i]))];
-        return (layer, heads, qkv, rows) =>
-            (LayerPass.RowsOf(Kernels.AttendCached(qkv, heads, batch.Offsets, blocks, lengths, cache.Layer(layer)), rows), null);
+        return (kernels, layer, heads, qkv, rows) =>
+            (LayerPass.RowsOf(kernels.AttendCached(qkv, heads, batch.Offsets, blocks, lengths, cache.Layer(layer)), rows), null);
     }
 
     private Tensor Embed(int[] tokens)
@@ -202,6 +227,6 @@ public sealed class DecoderModel(DecoderWeights weights, LoraAdapter? adapter, I
         if (!Weights.IsNarrow)
             return Kernels.Embed(Weights.Embedding, tokens);
         IndexCheck.Rows(tokens, Config.VocabSize, "token");
-        return Ops.To(Ops.Rows(Weights.Embedding, Ops.FromArray(tokens, Weights.Embedding.device)), ScalarType.Float32);
+        return Ops.To(Ops.Rows(Weights.Embedding, Ops.FromArray(tokens, Weights.Embedding.device)), Kernels.ActivationType(Weights.Type));
     }
 }

@@ -25,7 +25,7 @@ public sealed class DecoderWeights : IDisposable
             quantized.ContainsKey(names[0]) ? new(new QuantizedWeights([.. names.Select(name => quantized[name])]))
                 : new(buffer.View(names[0], rows));
         (Config, Buffer, QuantizedBytes) = (config, buffer, quantized.Values.Sum(matrix => matrix.Bytes));
-        IsNarrow = type != ScalarType.Float32;
+        Type = type;
         EmbeddingMatrix = Matrix([TensorNames.Embedding], config.VocabSize);
         Layers = Layer.All(config);
         _linears = Layers.SelectMany(layer => layer.Linears).ToDictionary(linear => linear.Name, linear => (
@@ -45,7 +45,7 @@ public sealed class DecoderWeights : IDisposable
     public bool IsQuantized => QuantizedBytes > 0;
 
     /// <summary>Whether they are held in fewer bits than float32: then they can be computed with, and not be trained.</summary>
-    public bool IsNarrow { get; }
+    public bool IsNarrow => Type != ScalarType.Float32;
 
     /// <summary>[vocab, hidden]</summary>
     public Tensor Embedding => EmbeddingMatrix.Weight;
@@ -59,6 +59,7 @@ public sealed class DecoderWeights : IDisposable
     /// <summary>[vocab, hidden]; the embedding itself where the two are tied.</summary>
     public WeightMatrix Head { get; }
 
+    internal ScalarType Type { get; }
     internal WeightMatrix EmbeddingMatrix { get; }
     internal long QuantizedBytes { get; }
     internal IReadOnlyList<Layer> Layers { get; }
@@ -70,6 +71,10 @@ public sealed class DecoderWeights : IDisposable
 
     internal Tensor NormOf(string name) => _norms[name];
 
+    /// <summary>What a norm multiplies activations of a type by. 1 + w stays float32: rounding it would lose most of w.</summary>
+    internal Tensor NormFactors(string name, ScalarType activations) =>
+        Config.Architecture.NormsAddOne ? Ops.Affine(Ops.To(_norms[name], ScalarType.Float32), 1, 1) : Ops.To(_norms[name], activations);
+
     /// <summary>A model of random weights: matrices normal with <see cref="DecoderConfig.InitializerRange"/>, those that write to the
     /// residual stream divided by sqrt(2·layers), norms 1, biases 0. The same seed gives the same weights everywhere.</summary>
     public static DecoderWeights Random(DecoderConfig config, ulong seed) => Random(config, seed, Ops.Cpu, ScalarType.Float32);
@@ -79,7 +84,13 @@ public sealed class DecoderWeights : IDisposable
     {
         var weights = new DecoderWeights(config, device, type);
         foreach (var p in weights.Buffer.Layout.Parameters)
-            weights.Buffer.Fill(p, 0, p.Size, Draw);
+        {
+            using var scope = Ops.Scope();
+            if (device.type == TorchSharp.DeviceType.CPU || p.Role is ParameterRole.Norm or ParameterRole.Bias)
+                weights.Buffer.Fill(p, 0, p.Size, Draw);
+            else
+                DeviceRandom.FillNormal(weights.Buffer.Flat.narrow(0, p.Offset, p.Size), Seeds.Derive(seed, p.Name), Deviation(p.Role));
+        }
         return weights;
 
         void Draw(Parameter p, long first, Span<float> values)

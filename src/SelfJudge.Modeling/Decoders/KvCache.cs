@@ -13,8 +13,8 @@ public sealed class KvCache(DecoderConfig config, Device device, IKernels kernel
 {
     private const int BlockTokens = CachedLayer.BlockTokens;
 
-    // From this size on, memory that the cache has outgrown is worth returning to the system.
-    private const long LargeBytes = 256 << 20;
+    /// <summary>From this size on, a cache's memory is worth returning to the system.</summary>
+    internal const long LargeBytes = 256 << 20;
 
     private readonly CachedLayer?[] _layers = new CachedLayer?[config.NumHiddenLayers];
     private readonly List<(int[] Blocks, int Length)> _slots = [];

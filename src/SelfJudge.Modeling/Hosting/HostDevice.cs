@@ -14,7 +14,7 @@ namespace SelfJudge.Modeling.Hosting;
 internal sealed record HostDevice(string Description, Device Torch, ScalarType FrozenType, IKernels Kernels, int Workers)
 {
     /// <summary>Whether it computes with our own kernels for a processor, whatever it rounds.</summary>
-    public bool IsCpu => Torch.type == TorchSharp.DeviceType.CPU;
+    public bool IsCpu => Kernels is not TorchKernels;
 
     /// <summary>The device that options name, with LibTorch loaded.</summary>
     /// <exception cref="DeviceException">There is no such device, or it cannot compute with the type of weights.</exception>

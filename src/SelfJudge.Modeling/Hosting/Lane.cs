@@ -10,7 +10,6 @@ namespace SelfJudge.Modeling.Hosting;
 /// </summary>
 internal sealed class Lane(DecoderModel model, int maxForwardTokens, CacheBudget budget) : IDisposable
 {
-    private readonly long _blockBytes = KvCache.BytesOf(model.Config, 1, CachedLayer.BlockTokens);
     private readonly List<GenerationJob> _running = [];
     private Queue<GenerationJob> _waiting = new();
     private GenerationEngine? _engine;
@@ -26,10 +25,12 @@ internal sealed class Lane(DecoderModel model, int maxForwardTokens, CacheBudget
     public bool IsEmpty => _waiting.Count == 0 && Active == 0;
 
     /// <summary>Bytes of its key-value cache.</summary>
-    public long CacheBytes => (_engine?.Cache.Blocks ?? 0) * _blockBytes;
+    public long CacheBytes => _engine is null ? 0 : _engine.Decoder.Blocks * BlockBytes;
 
     /// <summary>What is in generation and in waiting.</summary>
     public IEnumerable<GenerationJob> Jobs => _running.Union(_waiting);
+
+    private long BlockBytes => _engine!.Decoder.BlockBytes;
 
     public void Add(GenerationJob job) => _waiting.Enqueue(job);
 
@@ -48,18 +49,17 @@ internal sealed class Lane(DecoderModel model, int maxForwardTokens, CacheBudget
         {
             _engine ??= new GenerationEngine(model, maxForwardTokens);
             var before = _engine.SampledTokens;
-            for (var i = 0; i < tokens && !IsEmpty; i++)
+            for (var i = 0; i < tokens && !IsEmpty; i += _engine.Step(callers, tokens - i))
             {
                 Admit(maxActive, policyVersion, callers);
                 // Only a sequence whose limit is beyond all memory gets there, and it runs alone.
                 if (_engine.Active == 1 && _engine.Longest > TokensIn(_claimed))
                     _running.Last(j => !j.Result.IsCompleted).Fail(TooLong("a prompt and its unfinished answer", _engine.Longest));
-                _engine.Step(callers);
             }
             _running.RemoveAll(j => j.Result.IsCompleted);
             var sampled = _engine.SampledTokens - before;
             if (Active == 0)
-                Release(keepsCache: !_engine.Cache.IsLarge);
+                Release(keepsCache: CacheBytes < KvCache.LargeBytes);
             return sampled;
         }
 #pragma warning disable CA1031 // Whoever asked for the samples gets the failure.
@@ -87,7 +87,9 @@ internal sealed class Lane(DecoderModel model, int maxForwardTokens, CacheBudget
     private void Admit(int maxActive, long policyVersion, IReadOnlySet<string>? callers)
     {
         var admitted = new List<(GenerationJob Job, Range Samples)>();
-        var (active, reserved) = (_engine!.Active, _engine.ReservedBlocks);
+        var (active, need) = (_engine!.Active, _engine.Decoder.Need);
+        // Sequences under way on a GPU wait for one batch of prompts at most.
+        var prefill = active > 0 && model.Kernels is TorchKernels ? maxForwardTokens : long.MaxValue;
         for (; _waiting.TryPeek(out var job) && callers?.Contains(job.Request.Caller) != false; _waiting.Dequeue(), _begun = 0)
         {
             var (prompt, left) = (job.Request.Prompt.Length, job.Request.Seeds.Count - _begun);
@@ -98,29 +100,29 @@ internal sealed class Lane(DecoderModel model, int maxForwardTokens, CacheBudget
                 job.Abandon();
                 continue;
             }
-            var (shared, own) = KvCache.BlocksOf(model.Config, prompt, job.Request.Options.MaxNewTokens);
-            var count = (int)Math.Clamp((budget.Share / _blockBytes - reserved - shared) / own, 0, left);
-            if (active > 0 && (count < left || active + left > maxActive))
+            var blocks = KvCache.BlocksOf(model.Config, prompt, job.Request.Options.MaxNewTokens);
+            var count = (int)Math.Clamp(need.Room(blocks, budget.Share / BlockBytes), 0, left);
+            if (active > 0 && (count < left || active + left > maxActive || prefill <= 0))
                 break;
             // The samples of a prompt that never fit together are made in turns.
             count = Math.Max(1, count);
-            if (!TryClaim(reserved += shared + (long)count * own))
+            if (!TryClaim((need = need.With(blocks, count)).Blocks))
                 break;
             admitted.Add((job, _begun..(_begun += count)));
             _running.Add(job);
-            active += count;
+            (active, prefill) = (active + count, prefill - prompt);
             if (count < left)
                 break;
         }
         if (admitted.Count == 0)
             return;
-        _engine.Cache.ExpectedBlocks = _claimed / _blockBytes;
+        _engine.Decoder.ExpectedBlocks = _claimed / BlockBytes;
         _engine.AdmitSamples(admitted, policyVersion);
     }
 
     private bool TryClaim(long blocks)
     {
-        var more = Math.Min(blocks * _blockBytes, budget.Total) - _claimed;
+        var more = Math.Min(blocks * BlockBytes, budget.Total) - _claimed;
         if (more > 0 && !budget.TryClaim(more))
             return false;
         _claimed += Math.Max(0, more);
@@ -138,7 +140,7 @@ internal sealed class Lane(DecoderModel model, int maxForwardTokens, CacheBudget
         _claimed = 0;
     }
 
-    private long TokensIn(long bytes) => bytes / _blockBytes * CachedLayer.BlockTokens;
+    private long TokensIn(long bytes) => bytes / BlockBytes * CachedLayer.BlockTokens;
 
     private HostMemoryException TooLong(string what, int tokens) => new(
         $"the key-value cache has memory for {TokensIn(budget.Total)} tokens ({budget.Total >> 20} MiB), too few for {what} of {tokens}: "

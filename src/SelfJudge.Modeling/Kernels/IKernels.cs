@@ -30,6 +30,12 @@ public readonly record struct HeadLayout(int Heads, int KeyValueHeads, int HeadD
 /// </summary>
 public interface IKernels
 {
+    /// <summary>The type of the activations of a model whose base weights are of this type.</summary>
+    ScalarType ActivationType(ScalarType weights) => ScalarType.Float32;
+
+    /// <summary>The kernels for one pass of one batch. They may keep in <paramref name="tensors"/> what all its layers need.</summary>
+    IKernels ForPass(PassTensors tensors) => this;
+
     /// <summary>Embedding rows [T, D] of the token ids.</summary>
     Tensor Embed(Tensor table, int[] ids);
 
@@ -40,8 +46,7 @@ public interface IKernels
     /// nothing can be gained, nothing is made.</summary>
     void Prepare(WeightMatrix matrix);
 
-    /// <summary>x·Wᵀ [T, outputs], plus <paramref name="residual"/> where given. In float32, but for a matrix in fewer bits on a device
-    /// that has units for those.</summary>
+    /// <summary>x·Wᵀ [T, outputs], plus <paramref name="residual"/> where given, in the type of x.</summary>
     Tensor Times(Tensor x, WeightMatrix matrix, Tensor? residual = null);
 
     /// <summary>dY·W [T, inputs], the gradient of <see cref="Times"/> with respect to x.</summary>
@@ -96,13 +101,14 @@ public interface IKernels
     /// Causal attention within each sequence, over its last <see cref="HeadLayout.Window"/> tokens where there is a window. With
     /// <paramref name="shared"/>, sequence i begins with the first shared[i] tokens of sequence i − 1, whose rows are not there again;
     /// with <paramref name="held"/>, tokens follow whose keys and values are held, and then its rows. Returns the heads' outputs
-    /// [T, Heads·HeadDim] and the log-sum-exp of every row's scores [T, Heads]; with <paramref name="rows"/>, those of these rows alone.
+    /// [T, Heads·HeadDim] and what the gradient needs besides, which on a CPU is the log-sum-exp of every row's scores [T, Heads]; with
+    /// <paramref name="rows"/>, those of these rows alone.
     /// </summary>
-    (Tensor Out, Tensor LogSumExp) Attend(
+    (Tensor Out, Tensor Kept) Attend(
         Tensor qkv, HeadLayout heads, int[] offsets, int[]? shared = null, HeldRows? held = null, int[]? rows = null);
 
     /// <summary>The gradient [T, RowWidth] of <see cref="Attend"/> with respect to <paramref name="qkv"/>, where nothing is held.</summary>
-    Tensor AttendBackward(Tensor dOut, Tensor qkv, Tensor @out, Tensor logSumExp, HeadLayout heads, int[] offsets, int[]? shared = null);
+    Tensor AttendBackward(Tensor dOut, Tensor qkv, Tensor @out, Tensor kept, HeadLayout heads, int[] offsets, int[]? shared = null);
 
     /// <summary>Appends the keys and values of the packed rows to the cache and attends to all that it holds of each sequence, or to
     /// the last <see cref="HeadLayout.Window"/> tokens. Sequence i lies in <paramref name="blocks"/>[i], which hold
@@ -130,6 +136,9 @@ public interface IKernels
 
     /// <summary>log softmax(logits)[row, targets[row]] of every row.</summary>
     float[] TargetLogProbs(Tensor logits, int[] targets);
+
+    /// <summary>softmax(logits)[rows[i], tokens[i]]. The logits may be written over.</summary>
+    float[] Probabilities(Tensor logits, int[] rows, int[] tokens);
 
     /// <summary>Replaces logits by the gradient of Σ coefficients[row] · log softmax(logits)[row, targets[row]]. Returns what
     /// <see cref="TargetLogProbs"/> does.</summary>

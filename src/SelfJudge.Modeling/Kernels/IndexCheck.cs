@@ -125,6 +125,15 @@ public static class IndexCheck
         Rows(targets, logits.size(1), "target token");
     }
 
+    /// <summary>Elements of the logits, each by its row and its token.</summary>
+    /// <exception cref="ArgumentException">They are not there.</exception>
+    public static void Elements(Tensor logits, int[] rows, int[] tokens)
+    {
+        Same(tokens.Length, rows.Length, "tokens");
+        Rows(rows, logits.size(0), "row");
+        Rows(tokens, logits.size(1), "token");
+    }
+
     /// <summary>What an optimizer's update indexes: buffers of one length, and stretches of it.</summary>
     /// <exception cref="ArgumentException">They are not.</exception>
     public static void Update(Tensor weights, Tensor gradient, Tensor mean, Tensor variance, AdamWStep step)

@@ -1,6 +1,4 @@
 using SelfJudge.Modeling.Decoders;
-using SelfJudge.Modeling.Kernels.Cpu;
-using SelfJudge.Modeling.Tensors;
 using SelfJudge.Modeling.Tokenizers;
 using SelfJudge.Preferences.Judging;
 
@@ -15,17 +13,8 @@ public static class JudgeTokens
         DecoderModel model, IReadOnlyList<EncodedJudgePrompt> prompts, CachedPrefixes? prefixes = null)
     {
         var shared = new SharedBatch([.. prompts.Select(p => (ReadOnlyMemory<int>)p.Ids)], prefixes);
-        var logits = Ops.ToHost(model.Logits(model.HiddenOf(shared.Batch, shared.LastRows)));
-        var values = Ops.Floats(logits);
-        var vocabulary = model.Config.VocabSize;
-        for (var i = 0; i < shared.LastRows.Length; i++)
-            Simd.SoftMax(values.Slice(i * vocabulary, vocabulary));
-        var result = new JudgeProbabilities[prompts.Count];
-        for (var i = 0; i < prompts.Count; i++)
-        {
-            var row = values.Slice(shared.Readings[i] * vocabulary, vocabulary);
-            result[i] = new JudgeProbabilities(row[prompts[i].TokenA], row[prompts[i].TokenB]);
-        }
-        return result;
+        var found = model.Kernels.Probabilities(model.Logits(model.HiddenOf(shared.Batch, shared.LastRows)),
+            [.. shared.Readings, .. shared.Readings], [.. prompts.Select(p => p.TokenA), .. prompts.Select(p => p.TokenB)]);
+        return [.. found.Zip(found[prompts.Count..], (a, b) => new JudgeProbabilities(a, b))];
     }
 }

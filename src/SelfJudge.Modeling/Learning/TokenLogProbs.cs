@@ -1,4 +1,5 @@
 using SelfJudge.Modeling.Decoders;
+using SelfJudge.Modeling.Kernels;
 using SelfJudge.Modeling.Tensors;
 using static TorchSharp.torch;
 
@@ -14,9 +15,13 @@ public static class TokenLogProbs
     /// for their gradient, so few rows at a time would wait for memory.</summary>
     internal const long BlockElements = 8 << 20;
 
+    /// <summary>The same on a GPU, which computes so fast that it needs more rows, and waits for the host after each block.</summary>
+    internal const long GpuBlockElements = 64 << 20;
+
     /// <summary>log p(targets[i]) predicted by the hidden state of row rows[i], in nats.</summary>
     public static float[] Forward(DecoderModel model, Tensor hidden, int[] rows, int[] targets)
     {
+        using var blocks = Ops.Scope(); // or their memory would stay beside that of the backward pass
         var result = new float[rows.Length];
         foreach (var (start, count, logits) in Blocks(model, hidden, rows.Length))
         {
@@ -57,7 +62,7 @@ public static class TokenLogProbs
     // All blocks use the same memory: so much is mapped and cleared by the system whenever it is asked for anew.
     private static IEnumerable<(int Start, int Count, Tensor Logits)> Blocks(DecoderModel model, Tensor hidden, int rows)
     {
-        var blocks = Math.Max(1, (rows + BlockRows(model.Config) - 1) / BlockRows(model.Config));
+        var blocks = Math.Max(1, (rows + BlockRows(model) - 1) / BlockRows(model));
         var size = (rows + blocks - 1) / blocks;
         var logits = Ops.Empty(hidden.device, ScalarType.Float32, size, model.Config.VocabSize);
         for (var start = 0; start < rows; start += size)
@@ -67,5 +72,6 @@ public static class TokenLogProbs
         }
     }
 
-    private static int BlockRows(DecoderConfig config) => (int)Math.Max(1, BlockElements / config.VocabSize);
+    private static int BlockRows(DecoderModel model) =>
+        (int)Math.Max(1, (model.Kernels is TorchKernels ? GpuBlockElements : BlockElements) / model.Config.VocabSize);
 }

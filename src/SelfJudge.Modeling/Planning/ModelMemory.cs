@@ -8,7 +8,8 @@ namespace SelfJudge.Modeling.Planning;
 
 /// <summary>
 /// Bytes that a model of a given shape takes, by what <see cref="DecoderModel"/>, <see cref="Tape"/> and
-/// <see cref="KvCache"/> keep. Activations are float32. D is the hidden size, and L the number of layers.
+/// <see cref="KvCache"/> keep. These are the figures of a CPU, where activations are float32. D is the hidden size, and L the number of
+/// layers.
 /// </summary>
 public static class ModelMemory
 {
@@ -26,19 +27,27 @@ public static class ModelMemory
 
     /// <summary>Bytes at the peak of one forward and backward pass over <paramref name="tokens"/> packed tokens.</summary>
     /// <param name="checkpointing">Only the input of each layer is kept, D per token; one layer at a time is computed anew.</param>
-    public static long Training(DecoderConfig config, LoraConfig? lora, long tokens, bool checkpointing)
+    public static long Training(DecoderConfig config, LoraConfig? lora, long tokens, bool checkpointing) =>
+        FloatBytes * tokens * TrainingFloats(config, lora, checkpointing) + Logits(config, tokens);
+
+    /// <summary>Activations per token at that peak.</summary>
+    internal static long TrainingFloats(DecoderConfig config, LoraConfig? lora, bool checkpointing)
     {
         long hidden = config.HiddenSize, layers = config.NumHiddenLayers;
         var kept = checkpointing ? (layers - 1) * hidden + TapeFloats(config, lora) : layers * TapeFloats(config, lora);
         // The last layer's output, its norm, and the gradients of both; then what the gradient of one layer takes, in its largest block.
         var passing = 4 * hidden + hidden + Layer.All(config).SelectMany(layer => layer.Blocks).Max(block => block.BackwardFloats);
-        return FloatBytes * tokens * (kept + passing) + Logits(config, tokens);
+        return kept + passing;
     }
 
     /// <summary>Bytes at the peak of a forward pass that keeps no tape: one layer's activations, what entered it and what it
     /// gives.</summary>
     public static long Forward(DecoderConfig config, LoraConfig? lora, long tokens) =>
-        FloatBytes * tokens * (2L * config.HiddenSize + LayerFloats(config, lora, block => block.ForwardFloats)) + Logits(config, tokens);
+        FloatBytes * tokens * ForwardFloats(config, lora) + Logits(config, tokens);
+
+    /// <summary>Activations per token at that peak.</summary>
+    internal static long ForwardFloats(DecoderConfig config, LoraConfig? lora) =>
+        2L * config.HiddenSize + LayerFloats(config, lora, block => block.ForwardFloats);
 
     /// <summary>Bytes of keys and values: 2 · L · (key and value width) per token of every slot.</summary>
     public static long KeyValueCache(DecoderConfig config, long slots, long capacity) => KvCache.BytesOf(config, slots, capacity);

@@ -19,7 +19,7 @@ public sealed record StageLoad
     /// <summary>The base weights that are held quantized; null where none are.</summary>
     public QuantizedSize? Quantized { get; init; }
 
-    /// <summary>Whether the device is a CPU, which packs the matrices that it generates with.</summary>
+    /// <summary>Whether the device is a CPU; a GPU otherwise.</summary>
     public bool IsCpu { get; init; }
 
     /// <summary>Workers among which a batch is divided, each with a gradient of its own.</summary>
@@ -66,7 +66,7 @@ public static class StageMemory
 {
     public const string Base = "base weights", Policy = "policy weights", Adapter = "adapter", Gradients = "gradients",
         Optimizer = "optimizer state",
-        Cache = "key-value cache", Activations = "activations", Checkpoint = "checkpoint in writing";
+        Cache = "key-value cache", Activations = "activations", Checkpoint = "checkpoint in writing", Reserve = "CUDA and its allocator";
 
     /// <summary>
     /// What is held through the stage: base weights, which are reference and judge too; the policy's own weights, or its
@@ -91,13 +91,19 @@ public static class StageMemory
     /// the matrices stand beside the last two, and are given back before a step, and the keys and values of what was judged beside all),
     /// and in the host's memory the copy of what is trained while a checkpoint is written.
     /// </summary>
-    public static IReadOnlyList<MemoryItem> Peak(StageLoad load) =>
-    [
-        .. Held(load),
-        .. load.Prompts.Count == 0 ? [] : new[] { new MemoryItem(Cache, CacheBytes(load)) },
-        new(Activations, Math.Max(TrainingBytes(load), ForwardBytes(load) + PackedBytes(load)) + PrefixBytes(load)),
-        new(Checkpoint, 3 * ModelMemory.FloatBytes * load.TrainedParameters, OnDevice: false),
-    ];
+    public static IReadOnlyList<MemoryItem> Peak(StageLoad load)
+    {
+        var cache = load.Prompts.Count == 0 ? 0 : CacheBytes(load);
+        var activations = Math.Max(TrainingBytes(load), ForwardBytes(load) + PackedBytes(load)) + PrefixBytes(load);
+        return
+        [
+            .. Held(load),
+            .. cache == 0 ? [] : new[] { new MemoryItem(Cache, cache) },
+            new(Activations, activations),
+            .. load.IsCpu ? [] : new[] { new MemoryItem(Reserve, GpuMemory.Reserve(activations)) },
+            new(Checkpoint, 3 * ModelMemory.FloatBytes * load.TrainedParameters, OnDevice: false),
+        ];
+    }
 
     /// <summary>The largest packed batch of each worker, in tokens.</summary>
     public static IReadOnlyList<long> PackedTokens(IReadOnlyList<int> lengths, int workers, int maxTokens) =>
@@ -121,12 +127,14 @@ public static class StageMemory
 
     private static long TrainingBytes(StageLoad load) =>
         PackedTokens(load.Trained, load.Workers, load.MaxTokensPerBatch)
-            .Sum(t => ModelMemory.Training(load.Config, load.Lora, t, load.GradientCheckpointing));
+            .Sum(t => load.IsCpu ? ModelMemory.Training(load.Config, load.Lora, t, load.GradientCheckpointing)
+                : new GpuMemory(load).Training(t));
 
     private static long ForwardBytes(StageLoad load) =>
         new[] { SharedTokens(load.Judged, load.Workers, load.MaxForwardTokens),
             PackedTokens(load.Prompts, load.Workers, load.MaxForwardTokens) }.Max(batches =>
-            batches.Sum(t => ModelMemory.Forward(load.Config, load.Lora, t)));
+            batches.Sum(t => load.IsCpu ? ModelMemory.Forward(load.Config, load.Lora, t)
+                : Math.Max(new GpuMemory(load).Forward(t), new GpuMemory(load).Draws(ActiveSequences(load)))));
 
     private static long PackedBytes(StageLoad load) => load.IsCpu && load.Prompts.Count > 0
         ? ModelMemory.Packed(load.Config, load.Lora, isNarrow: load.Lora is not null && load.FrozenBytes < ModelMemory.FloatBytes,
@@ -135,8 +143,8 @@ public static class StageMemory
     private static long PrefixBytes(StageLoad load) =>
         load.IsCpu ? ModelMemory.PrefixCache(load.Config, load.Judged.Sum(n => (long)n), load.PrefixCacheBytes) : 0;
 
-    private static long CacheBytes(StageLoad load) =>
-        ActivePrompts(load).Sum(prompt => ModelMemory.Samples(load.Config, prompt, load.Samples, load.MaxNewTokens));
+    private static long CacheBytes(StageLoad load) => (load.IsCpu ? null : new GpuMemory(load).Cache([.. ActivePrompts(load)]))
+        ?? ActivePrompts(load).Sum(prompt => ModelMemory.Samples(load.Config, prompt, load.Samples, load.MaxNewTokens));
 
     // The longest prompts of each worker, as many as it samples at once.
     private static IEnumerable<int> ActivePrompts(StageLoad load) => WorkShares.Balance(load.Prompts, load.Workers).SelectMany(share =>

@@ -38,7 +38,7 @@ public static partial class Ops
     public static Tensor To(Tensor tensor, ScalarType type)
     {
         RequireScope();
-        return tensor.to(type);
+        return tensor.dtype == type ? tensor : tensor.to(type);
     }
 
     /// <summary>A contiguous copy.</summary>
@@ -125,13 +125,6 @@ public static partial class Ops
         return a.add(b, One);
     }
 
-    /// <summary>Elementwise a − b, broadcast.</summary>
-    public static Tensor Subtract(Tensor a, Tensor b)
-    {
-        RequireScope();
-        return a.sub(b);
-    }
-
     /// <summary>Elementwise a·b, broadcast.</summary>
     public static Tensor Multiply(Tensor a, Tensor b)
     {
@@ -150,25 +143,7 @@ public static partial class Ops
         return result;
     }
 
-    /// <summary>1/sqrt(mean of squares over the last dimension + eps), that dimension kept.</summary>
-    public static Tensor InverseRms(Tensor x, double eps) => Affine(Multiply(x, x).mean([-1], true), 1, eps).rsqrt();
-
-    public static Tensor Silu(Tensor x)
-    {
-        RequireScope();
-        return nn.functional.silu(x);
-    }
-
-    public static Tensor Sigmoid(Tensor x)
-    {
-        RequireScope();
-        return x.sigmoid();
-    }
-
-    /// <summary>cap·tanh(x/cap), elementwise.</summary>
-    public static Tensor SoftCap(Tensor x, float cap) => Affine(Affine(x, 1.0 / cap, 0).tanh(), cap, 0);
-
-    /// <summary>The same in place.</summary>
+    /// <summary>x ← cap·tanh(x/cap), elementwise.</summary>
     public static void SoftCapInto(Tensor x, float cap)
     {
         ScaleInto(x, 1 / cap);
@@ -185,75 +160,11 @@ public static partial class Ops
     /// <summary>The dot product of each row of a with that of b.</summary>
     public static Tensor RowDots(Tensor a, Tensor b) => Multiply(a, b).sum([-1]);
 
-    public static Tensor Softmax(Tensor x)
-    {
-        RequireScope();
-        return x.softmax(-1);
-    }
-
-    public static Tensor LogSoftmax(Tensor x)
-    {
-        RequireScope();
-        return nn.functional.log_softmax(x, -1);
-    }
-
-    /// <summary>a·b over the last two dimensions of batches of matrices.</summary>
-    public static Tensor BatchedMatMul(Tensor a, Tensor b)
-    {
-        RequireScope();
-        return a.matmul(b);
-    }
-
-    /// <summary>Causal attention [batch, heads, time, dim] with the kernels that LibTorch has for the device.</summary>
-    public static Tensor CausalAttention(Tensor q, Tensor k, Tensor v)
-    {
-        RequireScope();
-        return nn.functional.scaled_dot_product_attention(q, k, v, null, 0, true);
-    }
-
-    /// <summary>The same over the last <paramref name="window"/> keys of each query.</summary>
-    public static Tensor WindowAttention(Tensor q, Tensor k, Tensor v, int window)
-    {
-        RequireScope();
-        var time = q.size(2);
-        var mask = ones(time, time, ScalarType.Bool, q.device).tril().triu(1 - window);
-        return nn.functional.scaled_dot_product_attention(q, k, v, mask, 0, false);
-    }
-
-    /// <summary>The same with capped scores, which LibTorch's fused attention cannot do.</summary>
-    public static Tensor CappedAttention(Tensor q, Tensor k, Tensor v, int window, float scale, float cap)
-    {
-        var scores = SoftCap(Affine(BatchedMatMul(q, k.transpose(-1, -2)), scale, 0), cap);
-        var seen = ones(q.size(2), q.size(2), ScalarType.Bool, q.device).tril().triu(1 - window);
-        return BatchedMatMul(Softmax(Mask(scores, seen.logical_not())), v);
-    }
-
     /// <summary>Tensors side by side along a dimension.</summary>
     public static Tensor Concatenate(long dimension, params Tensor[] parts)
     {
         RequireScope();
         return cat(parts, dimension);
-    }
-
-    /// <summary>x with −∞ where the mask holds.</summary>
-    public static Tensor Mask(Tensor x, Tensor mask)
-    {
-        RequireScope();
-        return x.masked_fill(mask, MinusInfinity);
-    }
-
-    /// <summary>Whether the integer 0, 1, …, n−1 is at least each of the limits: [limits, n].</summary>
-    public static Tensor AtLeast(long n, Tensor limits)
-    {
-        RequireScope();
-        return arange(n, device: limits.device).unsqueeze(0).ge(limits.unsqueeze(1));
-    }
-
-    /// <summary>Whether the integer 0, 1, …, n−1 is less than each of the limits: [limits, n].</summary>
-    public static Tensor Below(long n, Tensor limits)
-    {
-        RequireScope();
-        return arange(n, device: limits.device).unsqueeze(0).lt(limits.unsqueeze(1));
     }
 
     /// <summary>target[rows[i], …, columns[i]] ← values[i] along the first and the last dimension of a tensor of four.</summary>
@@ -277,20 +188,6 @@ public static partial class Ops
         target.index_copy_(0, rows, source);
     }
 
-    /// <summary>The element of each row that its index names: [rows, 1].</summary>
-    public static Tensor Pick(Tensor x, Tensor indices)
-    {
-        RequireScope();
-        return x.gather(1, indices.unsqueeze(1));
-    }
-
-    /// <summary>Adds values [rows, 1] to the element of each row that its index names.</summary>
-    public static void AddAtPicked(Tensor x, Tensor indices, Tensor values)
-    {
-        RequireScope();
-        x.scatter_add_(1, indices.unsqueeze(1), values);
-    }
-
     /// <summary>target ← target·decay + factor·a·b, elementwise.</summary>
     public static void DecayAndAdd(Tensor target, double decay, Tensor a, Tensor b, double factor)
     {
@@ -310,12 +207,27 @@ public static partial class Ops
         GC.KeepAlive(f);
     }
 
-    /// <summary>The gradients of Σ dOut·f(inputs) with respect to each input, by LibTorch's own differentiation.</summary>
-    public static Tensor[] Gradients(Func<Tensor[], Tensor> f, Tensor dOut, params Tensor[] inputs)
+    /// <summary>Computes f(x), and has LibTorch keep what <see cref="Gradient"/> needs for as long as the result lives.</summary>
+    public static Tensor Recorded(Tensor x, Func<Tensor, Tensor> f) => AsLeaf(x, () => f(x));
+
+    /// <summary>The gradient of Σ dOut·f(x) with respect to x, by LibTorch's own differentiation.</summary>
+    /// <param name="recorded">What <see cref="Recorded"/> gave for this x.</param>
+    public static Tensor Gradient(Tensor recorded, Tensor x, Tensor dOut) =>
+        AsLeaf(x, () => autograd.grad([recorded], [x], [dOut], retain_graph: true)[0]);
+
+    // Only meanwhile: nothing else that is computed of x is to be recorded.
+    private static Tensor AsLeaf(Tensor x, Func<Tensor> body)
     {
         RequireScope();
         using var mode = enable_grad();
-        var leaves = Array.ConvertAll(inputs, i => i.detach().requires_grad_());
-        return [.. autograd.grad([f(leaves)], leaves, [dOut])];
+        x.requires_grad = true;
+        try
+        {
+            return body();
+        }
+        finally
+        {
+            x.requires_grad = false;
+        }
     }
 }

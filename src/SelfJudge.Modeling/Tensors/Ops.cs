@@ -18,13 +18,11 @@ public static partial class Ops
     private const long BlockElements = 4 << 20;
 
     private static readonly Scalar One;
-    private static readonly Scalar MinusInfinity;
 
     static Ops()
     {
         TorchRuntime.EnsureLoaded();
         One = 1f;
-        MinusInfinity = float.NegativeInfinity;
         Cpu = CPU;
     }
 
@@ -75,14 +73,20 @@ public static partial class Ops
     public static Tensor FromArray(int[] values, Device device)
     {
         RequireScope();
-        return tensor(values, ScalarType.Int64, device);
+        return Upload(tensor(values, ScalarType.Int64), device);
     }
 
     public static Tensor FromArray(float[] values, Device device, params ReadOnlySpan<long> shape)
     {
         RequireScope();
-        var flat = tensor(values, ScalarType.Float32, device);
+        var flat = Upload(tensor(values, ScalarType.Float32), device);
         return shape.IsEmpty ? flat : flat.view(shape.ToArray());
+    }
+
+    public static Tensor FromArray(double[] values, Device device)
+    {
+        RequireScope();
+        return Upload(tensor(values, ScalarType.Float64), device);
     }
 
     /// <summary>The elements of a contiguous float32 tensor in host memory. The caller keeps <paramref name="tensor"/> in a scope or a
@@ -143,6 +147,17 @@ public static partial class Ops
         return Floats(ToHost(tensor)).ToArray();
     }
 
+    /// <summary>The same in double precision.</summary>
+    public static double[] ToDoubles(Tensor tensor)
+    {
+        using var scope = Scope();
+        return MemoryMarshal.Cast<byte, double>(Bytes(tensor.to(ScalarType.Float64).cpu().contiguous())).ToArray();
+    }
+
+    // A copy from ordinary memory waits until the GPU has done all earlier work; one from pinned memory is queued behind that work.
+    private static Tensor Upload(Tensor host, Device device) => device.type == DeviceType.CPU ? host
+        : host.NumberOfElements > BlockElements ? host.to(device) : host.pin_memory().to(device, non_blocking: true);
+
     private static unsafe Tensor OnHugePages(Tensor fresh)
     {
         var bytes = fresh.NumberOfElements * fresh.ElementSize;
@@ -151,7 +166,7 @@ public static partial class Ops
         return fresh;
     }
 
-    private static void RequireScope()
+    internal static void RequireScope()
     {
         if (CurrentDisposeScope is null)
             throw new InvalidOperationException("a tensor operation outside a dispose scope: open one with Ops.Scope()");

@@ -24,7 +24,7 @@ public sealed class TokenSampler
         var sum = _ranked.Weigh(logits, max, 1f);
         var logSumExp = max + Math.Log(sum);
         if (options.Temperature is not (0 or 1))
-            sum = _ranked.Weigh(logits, max, (float)Math.Clamp(1 / options.Temperature, Least, float.MaxValue));
+            sum = _ranked.Weigh(logits, max, Sharpness(options.Temperature));
         var token = options.Temperature == 0 ? logits.IndexOf(max) : Inverse(logits.Length, sum, options, uniform);
         return (token, (float)(logits[token] - logSumExp));
     }
@@ -50,8 +50,15 @@ public sealed class TokenSampler
             [.. best.Select(other => new ScoredToken(other.Id, (float)(other.Logit - logSumExp), []))]);
     }
 
-    private static float Max(ReadOnlySpan<float> logits) => TensorPrimitives.Max(logits) is var max && float.IsFinite(max) ? max
-        : throw new ArithmeticException("the logits hold no finite maximum: the model's weights are damaged or have diverged");
+    /// <summary>The factor on logits for a temperature.</summary>
+    public static float Sharpness(double temperature) => (float)Math.Clamp(1 / temperature, Least, float.MaxValue);
+
+    /// <summary>The failure of a draw from logits that are not numbers.</summary>
+    public static ArithmeticException NoMaximum() =>
+        new("the logits hold no finite maximum: the model's weights are damaged or have diverged");
+
+    private static float Max(ReadOnlySpan<float> logits) =>
+        TensorPrimitives.Max(logits) is var max && float.IsFinite(max) ? max : throw NoMaximum();
 
     // Inverse transform sampling over the kept tokens, most likely first. Those of no weight are never drawn.
     private int Inverse(int vocab, double sum, SamplingOptions options, double uniform)

@@ -57,13 +57,7 @@ public sealed class TransformersTests : IDisposable
         foreach (var kernels in Both)
         {
             var model = new DecoderModel(weights, null, kernels);
-            using var engine = new GenerationEngine(model, 64);
-            var job = new GenerationJob(new SamplePrompt(prompt, [1], new SamplingOptions(0, MaxNewTokens: 20)), default);
-            for (engine.Admit([job], 0); engine.Active > 0;)
-                engine.Step();
-#pragma warning disable xUnit1031 // It has ended.
-            var sampled = job.Result.Result[0];
-#pragma warning restore xUnit1031
+            var sampled = Greedy(model, prompt);
             TestModels.AssertClose(LogProbs(model, [.. prompt, .. sampled.Ids]).AsSpan(prompt.Length - 1), sampled.LogProbs, 1e-5f);
             if (hasGreedy)
                 Assert.Equal(Golden<int[]>(family, "greedy")[..sampled.Ids.Length], sampled.Ids);
@@ -87,6 +81,8 @@ public sealed class TransformersTests : IDisposable
         var found = LogProbs(TestModels.Model(weights), ids);
         TestModels.AssertClose(LogProbs(TestModels.Model(weights, kernels: TorchKernels.Instance), ids), found, 1e-5f);
         Assert.True(TensorPrimitives.Distance(Golden<float[][]>(family, "token_logprobs")[0], found) > 0.01);
+        var (model, sampled) = (TestModels.Model(weights), Greedy(TestModels.Model(weights, kernels: TorchKernels.Instance), ids[..5]));
+        TestModels.AssertClose(LogProbs(model, [.. ids[..5], .. sampled.Ids]).AsSpan(4), sampled.LogProbs, 1e-5f);
         AssertGradient(folder);
     }
 
@@ -177,6 +173,15 @@ public sealed class TransformersTests : IDisposable
         Assert.Equal((await host.LogProbsAsync("phi", [begun], default))[0], together[1]);
     }
 
+    private static SampledSequence Greedy(DecoderModel model, int[] prompt)
+    {
+        using var engine = new GenerationEngine(model, 64);
+        var job = new GenerationJob(new SamplePrompt(prompt, [1], new SamplingOptions(0, MaxNewTokens: 20)), default);
+        for (engine.Admit([job], 0); engine.Active > 0;)
+            engine.Step();
+        return job.Result.Result[0];
+    }
+
     // Along the gradient itself, and along a random direction, which would show a part that it lacks.
     private static void AssertGradient(string folder)
     {
@@ -229,7 +234,7 @@ public sealed class TransformersTests : IDisposable
 
     private static int Positions(DecoderWeights weights, int[] ids) => Math.Max(ids.Length, weights.Config.MaxPositionEmbeddings);
 
-    private static string PathOf(string family) => TestData.Path($"shared/../golden/{family}");
+    internal static string PathOf(string family) => TestData.Path($"shared/../golden/{family}");
 
     private static DecoderWeights Read(string folder) => ModelFolder.ReadWeights(folder, ModelFolder.ReadConfig(folder), Ops.Cpu);
 

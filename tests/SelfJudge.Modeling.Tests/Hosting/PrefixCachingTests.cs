@@ -94,7 +94,7 @@ public sealed class PrefixCachingTests
         Assert.Equal(Math.Min(tokens, room) * bytes, held);
         var load = new StageLoad { Config = Config, IsCpu = true, Judged = [4, 5], PrefixCacheBytes = room * bytes + 1 };
         long Activations(StageLoad l) => StageMemory.Peak(l).Single(m => m.Role == StageMemory.Activations).Bytes;
-        Assert.Equal(Activations(load with { IsCpu = false }) + held, Activations(load));
+        Assert.Equal(Activations(load with { PrefixCacheBytes = 0 }) + held, Activations(load));
     }
 
     private static async Task<ModelHost> Host(ModelHostOptions? options = null)

@@ -66,17 +66,17 @@ internal sealed class ScarceKernels : IKernels
     public void Rotate(Tensor qkv, HeadLayout heads, int[] positions, RotaryTable table, bool inverse = false) =>
         Kernels.Rotate(qkv, heads, positions, table, inverse);
 
-    public (Tensor Out, Tensor LogSumExp) Attend(
+    public (Tensor Out, Tensor Kept) Attend(
         Tensor qkv, HeadLayout heads, int[] offsets, int[]? shared = null, HeldRows? held = null, int[]? rows = null)
     {
         Try(nameof(Attend));
         return Kernels.Attend(qkv, heads, offsets, shared, held, rows);
     }
 
-    public Tensor AttendBackward(Tensor dOut, Tensor qkv, Tensor @out, Tensor logSumExp, HeadLayout heads, int[] offsets, int[]? shared)
+    public Tensor AttendBackward(Tensor dOut, Tensor qkv, Tensor @out, Tensor kept, HeadLayout heads, int[] offsets, int[]? shared)
     {
         Try(nameof(AttendBackward));
-        return Kernels.AttendBackward(dOut, qkv, @out, logSumExp, heads, offsets, shared);
+        return Kernels.AttendBackward(dOut, qkv, @out, kept, heads, offsets, shared);
     }
 
     public Tensor AttendCached(Tensor qkv, HeadLayout heads, int[] offsets, int[][] blocks, int[] lengths, CachedLayer cache)
@@ -99,6 +99,8 @@ internal sealed class ScarceKernels : IKernels
     public Tensor SwiGluBackward(Tensor dOut, Tensor gateUp) => Kernels.SwiGluBackward(dOut, gateUp);
 
     public float[] TargetLogProbs(Tensor logits, int[] targets) => Kernels.TargetLogProbs(logits, targets);
+
+    public float[] Probabilities(Tensor logits, int[] rows, int[] tokens) => Kernels.Probabilities(logits, rows, tokens);
 
     public float[] TargetLogProbsBackward(Tensor logits, int[] targets, float[] coefficients) =>
         Kernels.TargetLogProbsBackward(logits, targets, coefficients);

@@ -5,7 +5,7 @@ using static TorchSharp.torch;
 
 namespace SelfJudge.Modeling.Tests.Kernels;
 
-/// <summary>Every hand-written kernel and gradient against LibTorch's operations and their automatic differentiation.</summary>
+/// <summary>Every hand-written kernel and gradient against the same in LibTorch's operations.</summary>
 public sealed partial class KernelTests : IDisposable
 {
     private static readonly CpuKernels Cpu = CpuKernels.Instance;
@@ -56,15 +56,16 @@ public sealed partial class KernelTests : IDisposable
     [InlineData(2, 1, 24, new[] { 15, 16, 17, 31, 32, 33 })]
     [InlineData(3, 3, 48, new[] { 65, 64, 5 })]
     [InlineData(1, 1, 70, new[] { 49, 80 })]
+    [InlineData(4, 2, 8, new[] { 12, 12, 12 })] // LibTorch takes these as they lie
     public void Attention_over_ragged_sequences(int heads, int keyValueHeads, int dim, int[] lengths)
     {
         var layout = new HeadLayout(heads, keyValueHeads, dim);
         var offsets = lengths.Aggregate(new List<int> { 0 }, (o, n) => [.. o, o[^1] + n]).ToArray();
         Tensor qkv = Random(1, offsets[^1], layout.RowWidth), dOut = Random(2, offsets[^1], layout.QueryWidth);
-        var (expected, _) = Torch.Attend(qkv, layout, offsets);
+        var (expected, kept) = Torch.Attend(qkv, layout, offsets);
         var (actual, logSumExp) = Cpu.Attend(qkv, layout, offsets);
         Same(expected, actual, 2e-5f);
-        Same(Torch.AttendBackward(dOut, qkv, expected, logSumExp, layout, offsets),
+        Same(Torch.AttendBackward(dOut, qkv, expected, kept, layout, offsets),
             Cpu.AttendBackward(dOut, qkv, actual, logSumExp, layout, offsets), 5e-5f);
     }
 
@@ -151,10 +152,10 @@ public sealed partial class KernelTests : IDisposable
         Tensor qkv = Random(1, offsets[^1], layout.RowWidth), dOut = Random(2, offsets[^1], layout.QueryWidth);
         var expected = DirectAttention(Ops.ToArray(qkv), layout, offsets);
         var (cpu, logSumExp) = Cpu.Attend(qkv, layout, offsets);
-        var (torch, _) = Torch.Attend(qkv, layout, offsets);
+        var (torch, kept) = Torch.Attend(qkv, layout, offsets);
         TestModels.AssertClose(expected, Ops.ToArray(cpu), 2e-5f);
         TestModels.AssertClose(expected, Ops.ToArray(torch), 2e-5f);
-        Same(Torch.AttendBackward(dOut, qkv, torch, logSumExp, layout, offsets),
+        Same(Torch.AttendBackward(dOut, qkv, torch, kept, layout, offsets),
             Cpu.AttendBackward(dOut, qkv, cpu, logSumExp, layout, offsets), 5e-5f);
     }
 
@@ -230,6 +231,8 @@ public sealed partial class KernelTests : IDisposable
             Refused("block -1 is not among the 2", () => kernels.CopyBlock(NewCache(), -1, [1]));
             Refused("target token 10 is not among the 10", () => kernels.TargetLogProbs(logits, [0, 10]));
             Refused("target token -100 is not", () => kernels.TargetLogProbsBackward(logits, [-100, 0], [1, 1]));
+            Refused("row 2 is not among the 2", () => kernels.Probabilities(logits, [2], [0]));
+            Refused("token 10 is not among the 10", () => kernels.Probabilities(logits, [1], [10]));
             Refused("targets: 1, where 2", () => kernels.TargetLogProbs(logits, [0]));
             Refused("coefficients: 1, where 2", () => kernels.TargetLogProbsBackward(logits, [0, 1], [1]));
             Refused("10 weights from 15 on are to decay, and there are 20", () =>

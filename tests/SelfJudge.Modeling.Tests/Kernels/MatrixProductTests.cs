@@ -116,10 +116,6 @@ public sealed class MatrixProductTests : IDisposable
         Cpu.Prepare(matrix);
         Assert.Equal(product, Ops.ToArray(Cpu.Times(x, matrix)));
         matrix.Release();
-        // Logits are not rounded on a GPU either, whose products otherwise are.
-        var logits = Ops.Zeros(Ops.Cpu, rows, columns);
-        Torch.LogitsInto(logits, x, matrix);
-        TestModels.AssertClose(product, Ops.ToArray(logits), 1e-3f);
     }
 
     // x·wᵀ with x read across its rows, as it is where the gradient of a matrix is computed.
@@ -142,26 +138,27 @@ public sealed class MatrixProductTests : IDisposable
         matrix.Release();
     }
 
-    /// <summary>4 Mi elements a block: 600 × 20,000 takes three, of 209, 209 and 182 rows.</summary>
-    [Fact]
-    public void A_large_head_in_bfloat16_is_widened_in_blocks()
+    /// <summary>Logits of this size would lie a quarter apart in bfloat16.</summary>
+    [Theory]
+    [InlineData(1, 600, 2000)]
+    [InlineData(130, 1000, 576)]
+    public void On_a_gpu_logits_are_not_rounded_although_both_factors_are_bfloat16(int rows, int columns, int depth)
     {
-        var narrow = Ops.To(Random(1, 600, 20_000), ScalarType.BFloat16);
-        var x = Random(2, 3, 20_000);
-        var logits = Ops.Zeros(Ops.Cpu, 3, 600);
-        Torch.LogitsInto(logits, x, new WeightMatrix(narrow));
-        TestModels.AssertClose(Ops.ToArray(Ops.MatMul(x, Ops.To(narrow, ScalarType.Float32).t())), Ops.ToArray(logits), 1e-3f);
+        Tensor head = Ops.To(Random(1, columns, depth), ScalarType.BFloat16), logits = Ops.Zeros(Ops.Cpu, rows, columns);
+        var x = Ops.To(Ops.To(Random(2, rows, depth), ScalarType.BFloat16), ScalarType.Float32);
+        Torch.LogitsInto(logits, x, new WeightMatrix(head));
+        TestModels.AssertClose(Ops.ToArray(Cpu.Times(x, new WeightMatrix(head))), Ops.ToArray(logits), 1e-4f);
     }
 
     [Fact]
-    public void On_a_gpu_the_other_factor_and_the_result_are_rounded_too()
+    public void On_a_gpu_an_adapters_matrix_is_rounded_to_the_type_of_the_activations()
     {
         // 1 + 2⁻⁸, which lies between two numbers of bfloat16 and goes to the even one
-        var x = Ops.FromArray([1.00390625f, 1], Ops.Cpu, 1, 2);
-        var narrow = new WeightMatrix(Ops.To(Ops.FromArray([2, 0, 0, 3], Ops.Cpu, 2, 2), ScalarType.BFloat16));
-        Assert.Equal([2.0078125f, 3], Ops.ToArray(Cpu.Times(x, narrow)));
-        var rounded = Torch.Times(x, narrow);
-        Assert.Equal(ScalarType.Float32, rounded.dtype);
+        var matrix = new WeightMatrix(Ops.FromArray([1.00390625f, 0, 0, 1], Ops.Cpu, 2, 2));
+        var x = Ops.FromArray([2f, 3], Ops.Cpu, 1, 2);
+        Assert.Equal([2.0078125f, 3], Ops.ToArray(Torch.Times(x, matrix)));
+        var rounded = Torch.Times(Ops.To(x, ScalarType.BFloat16), matrix);
+        Assert.Equal(ScalarType.BFloat16, rounded.dtype);
         Assert.Equal([2f, 3], Ops.ToArray(rounded));
     }
 

@@ -98,7 +98,7 @@ public sealed class GradientCheckpointingTests : IDisposable
         {
             if (AtTheTurn == 0 && targetMethod!.Name == nameof(IKernels.RmsNormBackward))
                 AtTheTurn = _made.Where(t => !t.IsInvalid).Sum(t => t.NumberOfElements);
-            var result = targetMethod!.Invoke(CpuKernels.Instance, args);
+            var result = targetMethod!.Name == nameof(IKernels.ForPass) ? this : targetMethod.Invoke(CpuKernels.Instance, args);
             if (result is Tensor tensor && targetMethod.Name != nameof(IKernels.TimesBackward))
                 _made.Add(tensor);
             else if (result is (Tensor attended, Tensor logSumExp))

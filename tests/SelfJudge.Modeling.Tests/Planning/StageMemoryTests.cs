@@ -2,10 +2,12 @@ using CsCheck;
 using SelfJudge.Modeling.Checkpoints;
 using SelfJudge.Modeling.Decoders;
 using SelfJudge.Modeling.Hosting;
+using SelfJudge.Modeling.Kernels;
 using SelfJudge.Modeling.Learning;
 using SelfJudge.Modeling.Learning.Objectives;
 using SelfJudge.Modeling.Planning;
 using SelfJudge.Modeling.Sampling;
+using SelfJudge.Modeling.Tensors;
 using SelfJudge.Modeling.Workers;
 using SelfJudge.Preferences.Losses;
 using SelfJudge.Preferences.Sampling;
@@ -18,7 +20,7 @@ public sealed class StageMemoryTests
     private const long Base = 6_738_415_616, Adapter = 4_194_304;
 
     private static readonly StageLoad Load =
-        new() { Config = ModelMemoryTests.Llama7B, Lora = ModelMemoryTests.Lora, FrozenBytes = 2, Trained = [2048, 2048] };
+        new() { Config = ModelMemoryTests.Llama7B, Lora = ModelMemoryTests.Lora, FrozenBytes = 2, Trained = [2048, 2048], IsCpu = true };
 
     [Fact]
     public void With_an_adapter_base_weights_are_held_once_and_frozen() =>
@@ -40,7 +42,7 @@ public sealed class StageMemoryTests
         Assert.Equal(2 * Of(2048), Activations(Load with { Workers = 2 }));
         // A pass of the judge over more tokens than are trained on takes more than the step.
         Assert.Equal(ModelMemory.Forward(ModelMemoryTests.Llama7B, ModelMemoryTests.Lora, 8192),
-            Activations(Load with { Trained = [64], Judged = [4096, 4096, 4096], MaxForwardTokens = 8192 }));
+            Activations(Load with { Trained = [64], Judged = [4096, 4096, 4096], MaxForwardTokens = 8192, PrefixCacheBytes = 0 }));
     }
 
     /// <summary>Whatever sequences share, no worker's batch is larger than what is counted.</summary>
@@ -67,6 +69,19 @@ public sealed class StageMemoryTests
         var load = Load with { Prompts = [1280, 3, 3, 3], Samples = 2, MaxNewTokens = 768, MaxActiveSequences = most };
         Assert.Equal(((long)tokens << 20, sequences),
             (StageMemory.Peak(load).Single(m => m.Role == StageMemory.Cache).Bytes, StageMemory.ActiveSequences(load)));
+    }
+
+    [Fact]
+    public void On_a_gpu_the_cache_is_what_its_decoder_allocates_for_the_longest_prompt()
+    {
+        using var weights = DecoderWeights.Random(TestModels.Config(), 1, Ops.Cpu, TorchSharp.torch.ScalarType.BFloat16);
+        using var engine = new GenerationEngine(TestModels.Model(weights, kernels: TorchKernels.Instance), 64);
+        var load = Load with { Config = weights.Config, IsCpu = false, Prompts = [3, 50, 9], Samples = 2, MaxNewTokens = 20 };
+        engine.Admit([.. load.Prompts.Select(length =>
+            new GenerationJob(new(TestModels.Tokens(length, 1), [1, 2], new SamplingOptions(1, MaxNewTokens: 20)), default))], 0);
+        // Two layers, keys and values of 12 elements in two bytes each, and six slots of three blocks.
+        Assert.Equal(2 * 2 * 12 * 2 * 6 * 96, engine.Decoder.Blocks * engine.Decoder.BlockBytes);
+        Assert.Equal(2 * 2 * 12 * 2 * 6 * 96, StageMemory.Peak(load).Single(m => m.Role == StageMemory.Cache).Bytes);
     }
 
     /// <summary>Packed copies are what a host keeps while it generates, to the byte, and gives back before it trains.</summary>
@@ -98,7 +113,7 @@ public sealed class StageMemoryTests
             MaxNewTokens = 3
         };
         long Activations(StageLoad l) => StageMemory.Peak(l).Single(m => m.Role == StageMemory.Activations).Bytes;
-        Assert.Equal(Activations(load with { IsCpu = false }) + packed, Activations(load));
+        Assert.Equal(ModelMemory.Forward(config, lora, 3) + packed, Activations(load));
         // Another model that generates takes their place.
         await host.SampleAsync("base", new SamplePrompt([1, 2, 3], [1], new SamplingOptions { MaxNewTokens = 3 }), null, default);
         Assert.Equal(ModelMemory.Packed(config, null, isNarrow: dtype == WeightDtype.BFloat16), host.Find("base").Model.PreparedBytes);

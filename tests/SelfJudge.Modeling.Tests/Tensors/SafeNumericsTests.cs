@@ -1,5 +1,6 @@
 using SelfJudge.Modeling.Decoders;
 using SelfJudge.Modeling.Hosting;
+using SelfJudge.Modeling.Kernels;
 using SelfJudge.Modeling.Learning;
 using SelfJudge.Modeling.Learning.Objectives;
 using SelfJudge.Modeling.Sampling;
@@ -21,10 +22,12 @@ public sealed class SafeNumericsTests
 {
     private static readonly DecoderConfig Config = WorldDecoder.Config();
 
-    [Fact]
-    public async Task Training_sampling_and_judging_survive_a_collector_that_never_rests()
+    [Theory]
+    [InlineData(false, 60)]
+    [InlineData(true, 15)]
+    public async Task Training_sampling_and_judging_survive_a_collector_that_never_rests(bool asGpu, int rounds)
     {
-        using var host = new ModelHost(new ModelHostOptions { Workers = 2 });
+        using var host = Host(asGpu);
         using var stop = new CancellationTokenSource();
         var collections = 0L;
         var collector = new Thread(() =>
@@ -39,7 +42,7 @@ public sealed class SafeNumericsTests
         collector.Start();
         try
         {
-            await RunEverything(host, rounds: 60);
+            await RunEverything(host, rounds);
         }
         finally
         {
@@ -49,22 +52,27 @@ public sealed class SafeNumericsTests
         Assert.True(collections > 100, $"the collector ran only {collections} times");
     }
 
-    [Fact]
-    public async Task A_hundred_batches_leave_no_tensor_behind()
+    [Theory]
+    [InlineData(false, 100)]
+    [InlineData(true, 20)]
+    public async Task Many_batches_leave_no_tensor_behind(bool asGpu, int rounds)
     {
-        using var host = new ModelHost(new ModelHostOptions { Workers = 2 });
+        using var host = Host(asGpu);
         var round = await RunEverything(host, rounds: 3);
         // What earlier tests left to the collector is not to be freed meanwhile.
         GC.Collect();
         GC.WaitForPendingFinalizers();
         var before = await host.RunExclusive("base", () => Tensor.TotalCount);
-        await round(100);
+        await round(rounds);
         Assert.Equal(before, await host.RunExclusive("base", () => Tensor.TotalCount));
     }
 
     [Fact]
     public void A_tensor_operation_outside_a_scope_is_refused() =>
         Assert.Contains("open one with Ops.Scope()", Assert.Throws<InvalidOperationException>(() => Ops.Zeros(Ops.Cpu, 3)).Message);
+
+    private static ModelHost Host(bool asGpu) =>
+        new(asGpu ? new() { Workers = 1, Kernels = TorchKernels.Instance, Dtype = WeightDtype.BFloat16 } : new() { Workers = 2 });
 
     /// <summary>JSFT steps, DPO steps on weights and on an adapter, sampling and judging. Returns what runs more rounds on the same
     /// models.</summary>

@@ -1,5 +1,4 @@
 using SelfJudge.Modeling.Hosting;
-using SelfJudge.Modeling.Planning;
 using SelfJudge.Preferences.Data;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Preferences.Templates;
@@ -40,19 +39,10 @@ public sealed class RunPlannerTests : IDisposable
         var stage = plan.Stages[0];
         Assert.Equal((6_738_415_616, 6_742_609_920, 4_194_304), (plan.Parameters, stage.Held, stage.Trained));
         Assert.Equal(new BatchPlan(128, 2048, 4096, 128 * 2048, 0, 0, 0), stage.Batch);
-        Assert.Equal(2 * 6_738_415_616 + 16L * 4_194_304
-            + ModelMemory.Training(new()
-            {
-                VocabSize = 32000,
-                HiddenSize = 4096,
-                IntermediateSize = 11008,
-                NumHiddenLayers = 32,
-                NumAttentionHeads = 32,
-                NumKeyValueHeads = 32,
-                HeadDim = 128,
-                MaxPositionEmbeddings = 4096
-            }, new(8, 16, ["q_proj", "v_proj"]),
-            4096, checkpointing: true), stage.DeviceBytes);
+        // Per token in bfloat16: 31 inputs of layers, one layer, its gradient, and attention's padded rows. Then the hidden states and
+        // their gradient in float32, and a block of logits.
+        const long Activations = 4096L * (2 * (31 * 4096 + 65_840 + 53_504 + 16_384 + 11_008) + 8 * 4096) + 10L * (64 << 20);
+        Assert.Equal(2 * 6_738_415_616 + 16L * 4_194_304 + Activations + 700_000_000 + Activations / 4, stage.DeviceBytes);
         Assert.Equal((true, 12L * 4_194_304, 4L * 4_194_304), (stage.Fits, stage.CheckpointBytes, stage.OutputBytes));
         Assert.Empty(stage.Remedies);
         Assert.Null(stage.Measured);

@@ -39,3 +39,10 @@ internal abstract class Block
     /// <summary>The gradient with respect to x. Those of the trained parameters are added to the pass's.</summary>
     public abstract Tensor Backward(LayerPass pass, Tensor dY, Tensor x, BlockTape kept);
 }
+
+/// <summary>A block that needs no decision of the host, so that a GPU can decode with it in one call.</summary>
+internal interface IScriptedBlock
+{
+    /// <summary>Writes <see cref="Block.Forward"/> for one new token of each sequence. Tensors are given and returned by name.</summary>
+    string Script(StepScript script, string x, string? residual);
+}

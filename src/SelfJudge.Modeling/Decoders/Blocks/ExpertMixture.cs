@@ -45,7 +45,7 @@ internal sealed class ExpertMixture : Block
             var output = _experts[expert].Forward(pass, input, null, own);
             own?.Keep(Input, input).Keep(Output, output);
             using var scope = Ops.Scope();
-            Ops.AddRowsInto(y, rows, Ops.Multiply(output, routing.WeightsOf(expert, x.device)));
+            Ops.AddRowsInto(y, rows, Ops.Multiply(output, routing.WeightsOf(expert, x)));
         }
         return y;
     }
@@ -62,10 +62,9 @@ internal sealed class ExpertMixture : Block
             var d = Ops.Rows(dY, rows);
             foreach (var (token, dWeight) in tokens.Zip(Ops.ToArray(Ops.RowDots(d, own[Output]))))
                 dWeights[token * _config.Count + expert] = dWeight;
-            Ops.AddRowsInto(dX, rows, _experts[expert].Backward(pass, Ops.Multiply(d, routing.WeightsOf(expert, x.device)), own[Input],
-                own));
+            Ops.AddRowsInto(dX, rows, _experts[expert].Backward(pass, Ops.Multiply(d, routing.WeightsOf(expert, x)), own[Input], own));
         }
-        var dLogits = Ops.FromArray(routing.LogitsGradient(dWeights), x.device, x.size(0), _config.Count);
+        var dLogits = Ops.To(Ops.FromArray(routing.LogitsGradient(dWeights), x.device, x.size(0), _config.Count), x.dtype);
         Ops.AddInto(dX, pass.ProjectBackward(_router, dLogits, x, kept));
         return dX;
     }
@@ -98,8 +97,9 @@ internal sealed class ExpertMixture : Block
 
         public int[] RowsOf(int expert) => [.. _rows[expert]];
 
-        public Tensor WeightsOf(int expert, Device device) =>
-            Ops.FromArray([.. _rows[expert].Select(row => _shares[row * _rows.Length + expert])], device, _rows[expert].Count, 1);
+        public Tensor WeightsOf(int expert, Tensor like) => Ops.To(
+            Ops.FromArray([.. _rows[expert].Select(row => _shares[row * _rows.Length + expert])], like.device, _rows[expert].Count, 1),
+            like.dtype);
 
         // The gradient of a softmax: p·(d − Σ p·d).
         public float[] LogitsGradient(float[] dWeights)

@@ -3,7 +3,7 @@ using static TorchSharp.torch;
 namespace SelfJudge.Modeling.Decoders;
 
 /// <summary>down(activation(gate(x)) · up(x)): SwiGLU or GeGLU (Shazeer 2020).</summary>
-internal sealed class GatedMlp : Block
+internal sealed class GatedMlp : Block, IScriptedBlock
 {
     private const string GateUp = "gate and up", Activated = "activated";
 
@@ -42,6 +42,9 @@ internal sealed class GatedMlp : Block
         kept?.Keep(GateUp, gateUp).Keep(Activated, activated);
         return pass.ProjectLast(_down, activated, kept, residual);
     }
+
+    public string Script(StepScript script, string x, string? residual) =>
+        script.Project(_down, script.Let($"glu({script.Project(_gateUp, x)}, {_isGelu})"), residual);
 
     public override Tensor Backward(LayerPass pass, Tensor dY, Tensor x, BlockTape kept)
     {

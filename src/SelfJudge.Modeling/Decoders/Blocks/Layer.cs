@@ -32,6 +32,12 @@ internal sealed class Layer
     public static IReadOnlyList<Layer> All(DecoderConfig config) =>
         [.. Enumerable.Range(0, config.NumHiddenLayers).Select(index => new Layer(config, index))];
 
+    /// <summary>Whether all blocks of a model are <see cref="IScriptedBlock"/>s.</summary>
+    public static bool HaveScripts(DecoderConfig config) => All(config).SelectMany(layer => layer.Blocks).All(b => b is IScriptedBlock);
+
+    /// <summary><see cref="Forward"/> as a script.</summary>
+    public string Script(StepScript script, string x) => _sublayers.Aggregate(x, (input, sublayer) => sublayer.Script(script, input));
+
     /// <param name="kept">Takes what <see cref="Backward"/> needs; null where no gradient will be taken.</param>
     public Tensor Forward(LayerPass pass, Tensor x, LayerTape? kept)
     {

@@ -6,9 +6,9 @@ namespace SelfJudge.Modeling.Decoders;
 
 /// <summary>
 /// What the rows of a layer, or some of them, make of the tokens that they see, from queries, keys and values [T, RowWidth] after
-/// rotation: the heads' outputs and, where a gradient may be taken, the log-sum-exp of the scores.
+/// rotation: the heads' outputs and, where a gradient may be taken, what that needs besides.
 /// </summary>
-internal delegate (Tensor Out, Tensor? LogSumExp) Attend(int layer, HeadLayout heads, Tensor qkv, int[]? rows);
+internal delegate (Tensor Out, Tensor? Kept) Attend(IKernels kernels, int layer, HeadLayout heads, Tensor qkv, int[]? rows);
 
 /// <summary>One batch on its way through the layers: it gives blocks their weights, with the adapter beside them.</summary>
 internal sealed record LayerPass(DecoderWeights Weights, LoraAdapter? Adapter, IKernels Kernels, Func<int, RotaryTable?> RotaryOf,
@@ -25,8 +25,7 @@ internal sealed record LayerPass(DecoderWeights Weights, LoraAdapter? Adapter, I
 
     public static Tensor RowsOf(Tensor x, int[]? rows) => rows is null ? x : Ops.Rows(x, Ops.FromArray(rows, x.device));
 
-    public Tensor NormWeight(string name) =>
-        Weights.Config.Architecture.NormsAddOne ? Ops.Affine(Wide(Weights.NormOf(name)), 1, 1) : Wide(Weights.NormOf(name));
+    public Tensor NormWeight(string name) => Weights.NormFactors(name, Kernels.ActivationType(Weights.Type));
 
     public Tensor Norm(string name, Tensor x) => Kernels.RmsNorm(x, NormWeight(name), Eps);
 
@@ -40,7 +39,7 @@ internal sealed record LayerPass(DecoderWeights Weights, LoraAdapter? Adapter, I
         var (matrix, bias) = Weights[linear];
         var y = Kernels.Times(x, matrix, residual);
         if (bias is not null)
-            Kernels.AddBias(y, Wide(bias));
+            Kernels.AddBias(y, Ops.To(bias, y.dtype));
         foreach (var part in Adapter?.PartsOf(linear) ?? [])
         {
             var xA = Kernels.Times(x, part.A);
@@ -87,6 +86,4 @@ internal sealed record LayerPass(DecoderWeights Weights, LoraAdapter? Adapter, I
     }
 
     private static Tensor Columns(Tensor y, LoraPart part) => y.narrow(1, part.Projection.Start, part.Projection.Outputs);
-
-    private Tensor Wide(Tensor weight) => Weights.IsNarrow ? Ops.To(weight, ScalarType.Float32) : weight;
 }

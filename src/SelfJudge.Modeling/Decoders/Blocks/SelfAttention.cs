@@ -5,9 +5,9 @@ using static TorchSharp.torch;
 namespace SelfJudge.Modeling.Decoders;
 
 /// <summary>Causal grouped-query attention with rotary positions.</summary>
-internal sealed class SelfAttention : Block
+internal sealed class SelfAttention : Block, IScriptedBlock
 {
-    private const string Path = "self_attn", Unnormed = "unnormed", Qkv = "qkv", Attended = "attended", LogSumExp = "log-sum-exp";
+    private const string Path = "self_attn", Unnormed = "unnormed", Qkv = "qkv", Attended = "attended", Kept = "kept";
 
     private readonly int _layer;
     private readonly HeadLayout _heads;
@@ -61,15 +61,28 @@ internal sealed class SelfAttention : Block
             Norm(pass, qkv);
         }
         Turn(pass, qkv, inverse: false);
-        var (attended, logSumExp) = pass.Attend(_layer, _heads, qkv, pass.Rows);
-        kept?.Keep(Qkv, qkv).Keep(Attended, attended).Keep(LogSumExp, logSumExp!);
+        var (attended, forGradient) = pass.Attend(pass.Kernels, _layer, _heads, qkv, pass.Rows);
+        kept?.Keep(Qkv, qkv).Keep(Attended, attended).Keep(Kept, forGradient!);
         return pass.ProjectLast(_output, attended, kept, residual);
+    }
+
+    public string Script(StepScript script, string x, string? residual)
+    {
+        var qkv = script.Project(_qkv, x);
+        foreach (var (name, start, width) in _norms)
+        {
+            var part = script.Let($"{qkv}.narrow(1, {start}, {width}).unflatten(1, [-1, {(_normsHeads ? _heads.HeadDim : width)}])");
+            script.Let($"{part}.copy_({script.Norm(name, part)})");
+        }
+        script.Rotate(_layer, _heads, qkv);
+        script.Scale($"{qkv}.narrow(1, 0, {_heads.QueryWidth})", _queryScale);
+        return script.Project(_output, script.Attend(_layer, _heads, qkv), residual);
     }
 
     public override Tensor Backward(LayerPass pass, Tensor dY, Tensor x, BlockTape kept)
     {
         var dAttended = pass.ProjectBackward(_output, dY, kept[Attended], kept);
-        var dQkv = pass.Kernels.AttendBackward(dAttended, kept[Qkv], kept[Attended], kept[LogSumExp], _heads, pass.Batch.Offsets,
+        var dQkv = pass.Kernels.AttendBackward(dAttended, kept[Qkv], kept[Attended], kept[Kept], _heads, pass.Batch.Offsets,
             pass.Batch.Shared);
         Turn(pass, dQkv, inverse: true);
         if (_norms.Length > 0)

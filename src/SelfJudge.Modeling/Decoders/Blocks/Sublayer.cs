@@ -42,6 +42,18 @@ internal sealed class Sublayer(DecoderConfig config, string? before, Block block
         return y;
     }
 
+    /// <summary>The same as a script, for an <see cref="IScriptedBlock"/>.</summary>
+    public string Script(StepScript script, string x)
+    {
+        var (normed, addsResidual) = (before is null ? x : script.Norm(before, x), after is null && _scale == 1);
+        var y = ((IScriptedBlock)block).Script(script, normed, addsResidual ? x : null);
+        if (addsResidual)
+            return y;
+        y = after is null ? y : script.Norm(after, y);
+        script.Scale(y, _scale);
+        return script.Let($"{y}.add_({x})");
+    }
+
     /// <param name="dX">The gradient of its output on entry, and of its input on return.</param>
     public void Backward(LayerPass pass, Tensor x, BlockTape kept, Tensor dX)
     {

@@ -21,6 +21,15 @@ public sealed unsafe partial class CpuKernels
         return result;
     }
 
+    public float[] Probabilities(Tensor logits, int[] rows, int[] tokens)
+    {
+        IndexCheck.Elements(logits, rows, tokens);
+        var width = (int)logits.size(1);
+        for (var row = 0; row < logits.size(0); row++)
+            Simd.SoftMax(Ops.Floats(logits).Slice(row * width, width));
+        return [.. rows.Zip(tokens, (row, token) => Ops.Floats(logits)[row * width + token])];
+    }
+
     public float[] TargetLogProbsBackward(Tensor logits, int[] targets, float[] coefficients)
     {
         IndexCheck.Targets(logits, targets);

@@ -116,7 +116,7 @@ public sealed unsafe partial class CpuKernels : IKernels
             }
     }
 
-    public (Tensor Out, Tensor LogSumExp) Attend(
+    public (Tensor Out, Tensor Kept) Attend(
         Tensor qkv, HeadLayout heads, int[] offsets, int[]? shared = null, HeldRows? held = null, int[]? rows = null)
     {
         IndexCheck.Attention(qkv, heads, offsets, shared, held, rows);
@@ -128,15 +128,15 @@ public sealed unsafe partial class CpuKernels : IKernels
         return (@out, logSumExp);
     }
 
-    public Tensor AttendBackward(Tensor dOut, Tensor qkv, Tensor @out, Tensor logSumExp, HeadLayout heads, int[] offsets,
+    public Tensor AttendBackward(Tensor dOut, Tensor qkv, Tensor @out, Tensor kept, HeadLayout heads, int[] offsets,
         int[]? shared = null)
     {
         IndexCheck.Attention(qkv, heads, offsets, shared);
         IndexCheck.Same(dOut.NumberOfElements, qkv.size(0) * heads.QueryWidth, "elements of the outputs' gradient");
         IndexCheck.Same(@out.NumberOfElements, qkv.size(0) * heads.QueryWidth, "elements of the outputs");
-        IndexCheck.Same(logSumExp.NumberOfElements, qkv.size(0) * heads.Heads, "log-sum-exps");
+        IndexCheck.Same(kept.NumberOfElements, qkv.size(0) * heads.Heads, "log-sum-exps");
         var dQkv = Ops.Empty(Ops.Cpu, ScalarType.Float32, qkv.size(0), qkv.size(1));
-        Attention.Backward(Ops.Address(dOut), Ops.Address(qkv), Ops.Address(@out), Ops.Address(logSumExp), Ops.Address(dQkv), heads,
+        Attention.Backward(Ops.Address(dOut), Ops.Address(qkv), Ops.Address(@out), Ops.Address(kept), Ops.Address(dQkv), heads,
             offsets, shared);
         return dQkv;
     }

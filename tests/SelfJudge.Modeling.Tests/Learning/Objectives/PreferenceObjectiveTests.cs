@@ -219,7 +219,7 @@ public sealed class PreferenceObjectiveTests : AgainstReferenceTests
         {
             if (targetMethod!.Name == nameof(IKernels.Attend))
                 _attended++;
-            return targetMethod.Invoke(CpuKernels.Instance, args);
+            return targetMethod.Name == nameof(IKernels.ForPass) ? this : targetMethod.Invoke(CpuKernels.Instance, args);
         }
     }
 }

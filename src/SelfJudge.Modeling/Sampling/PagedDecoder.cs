@@ -1,0 +1,86 @@
+using SelfJudge.Modeling.Decoders;
+using SelfJudge.Modeling.Kernels;
+using SelfJudge.Modeling.Tensors;
+using SelfJudge.Preferences.Sampling;
+using static TorchSharp.torch;
+
+namespace SelfJudge.Modeling.Sampling;
+
+/// <summary>Decodes one token at a time through the model's kernels and a cache of blocks, and draws on the host.</summary>
+internal sealed class PagedDecoder(DecoderModel model) : IBatchDecoder
+{
+    private readonly KvCache _cache = new(model.Config, model.Weights.Buffer.Flat.device, model.Kernels);
+    private readonly TokenSampler _sampler = new();
+    private readonly Dictionary<ActiveSample, Reservation> _reservations = [];
+
+    public long BlockBytes { get; } = KvCache.BytesOf(model.Config, 1, CachedLayer.BlockTokens);
+
+    public long Blocks => _cache.Blocks;
+
+    public long ExpectedBlocks { get => _cache.ExpectedBlocks; set => _cache.ExpectedBlocks = value; }
+
+    public CacheNeed Need { get; private set; }
+
+    public void Seat(IReadOnlyList<ActiveSample[]> prompts)
+    {
+        foreach (var samples in prompts)
+        {
+            var blocks = KvCache.BlocksOf(model.Config, samples[0].Request.Prompt.Length, samples[0].Request.Options.MaxNewTokens);
+            var reservation = new Reservation(blocks.Shared, blocks.Own, samples.Length);
+            Need = Need.With(blocks, samples.Length);
+            foreach (var (sample, slot) in samples.Zip(_cache.Take(samples.Length)))
+                (sample.Slot, _reservations[sample]) = (slot, reservation);
+        }
+    }
+
+    public Tensor Prefill(IReadOnlyList<ActiveSample[]> prompts, PackedBatch batch, int[]? rows)
+    {
+        var hidden = model.Hidden(batch, _cache, [.. prompts.Select(samples => samples[0].Slot)], rows);
+        foreach (var samples in prompts)
+            _cache.Fork(samples[0].Slot, Array.ConvertAll(samples[1..], sample => sample.Slot));
+        return hidden;
+    }
+
+    public void DrawFirst(IReadOnlyList<ActiveSample[]> prompts, Tensor logits)
+    {
+        var values = Ops.Floats(Ops.ToHost(logits));
+        for (var i = 0; i < prompts.Count; i++)
+            foreach (var sample in prompts[i])
+                Draw(sample, values, i);
+    }
+
+    public int Extend(IReadOnlyList<ActiveSample> samples, int most)
+    {
+        int[] tokens = new int[samples.Count], slots = new int[samples.Count], held = new int[samples.Count];
+        for (var i = 0; i < samples.Count; i++)
+            (tokens[i], slots[i], held[i]) = (samples[i].Last, samples[i].Slot, samples[i].Length - 1);
+        using var scope = Ops.Scope();
+        var logits = Ops.Floats(Ops.ToHost(model.Logits(model.Hidden(PackedBatch.Next(tokens, held), _cache, slots))));
+        for (var i = 0; i < samples.Count; i++)
+            Draw(samples[i], logits, i);
+        return 1;
+    }
+
+    public void Release(ActiveSample sample)
+    {
+        _cache.GiveBack(sample.Slot);
+        _reservations.Remove(sample, out var reservation);
+        Need = new(Need.Blocks - reservation!.EndSample());
+    }
+
+    public void Dispose() => _cache.Dispose();
+
+    private void Draw(ActiveSample sample, ReadOnlySpan<float> logits, int row)
+    {
+        logits = logits.Slice(row * model.Config.VocabSize, model.Config.VocabSize);
+        var (token, logProb) = _sampler.Draw(logits, sample.Request.Options, sample.Uniform());
+        sample.Add(token, logProb, sample.Alternatives > 0 ? _sampler.Score(logits, token, sample.Alternatives).Alternatives : []);
+    }
+
+    // The blocks that are set aside for samples of one prompt.
+    private sealed class Reservation(int shared, int own, int samples)
+    {
+        // Returns the blocks that become free.
+        public int EndSample() => --samples == 0 ? own + shared : own;
+    }
+}
