@@ -1,4 +1,5 @@
 using SelfJudge.Modeling.Decoders;
+using SelfJudge.Modeling.Kernels.Cpu;
 using SelfJudge.Modeling.Learning;
 using SelfJudge.Modeling.Sampling;
 using SelfJudge.Modeling.Tensors;
@@ -27,6 +28,8 @@ internal sealed class BatchRunner(ModelHostOptions options, HostDevice device, M
 
     /// <summary>Among which batches are divided.</summary>
     public WorkerPool Workers { get; } = new(device.Workers);
+
+    private ProductTeam Team => field ??= new(Workers, time);
 
     /// <summary>Tokens that are held of what was read last.</summary>
     public int HeldTokens => _prefixes?.Cache.Count ?? 0;
@@ -174,7 +177,7 @@ internal sealed class BatchRunner(ModelHostOptions options, HostDevice device, M
     private long Advance(IReadOnlySet<string>? callers, int spare)
     {
         var (started, sampled) = (time.GetTimestamp(), new long[Workers.Count]);
-        Workers.Run(worker =>
+        void Work(int worker)
         {
             foreach (var model in store.Models)
             {
@@ -182,7 +185,12 @@ internal sealed class BatchRunner(ModelHostOptions options, HostDevice device, M
                 sampled[worker] += model.Lanes[worker].Run(callers is null ? _sliceTokens : options.SliceTokens, maxActive, model.Version,
                     e => Told(e, WorkKind.Sampling, model.Id), callers);
             }
-        });
+        }
+        int[] rows = [.. store.Models.SelectMany(model => model.Lanes).Select(lane => lane.Active > 0 ? lane.Active : lane.Load)];
+        if (Workers.Count > 1 && Array.TrueForAll(rows, count => count <= ProductTeam.FewRows))
+            Team.Run(Work, rows.Count(count => count > 0));
+        else
+            Workers.Run(Work);
         Simulate(options.SimulatedSpeed, sampled.Sum(), started);
         meter.AddSampled(sampled.Sum());
         return sampled.Sum();

@@ -54,7 +54,7 @@ public sealed class QuantizedWeightsTests
         return [.. Enumerable.Range(0, count).Select(_ => random.NextSingle() - 0.5f)];
     }
 
-    private static QuantizedRows Random(int rows, int columns, int bits, int group) => new(rows, columns, bits, group,
+    internal static QuantizedRows Random(int rows, int columns, int bits, int group) => new(rows, columns, bits, group,
         (row, codes, scales, offsets) =>
         {
             var random = new Random((int)row + rows);

@@ -48,7 +48,8 @@ public sealed unsafe partial class CpuKernels : IKernels
     public Tensor Times(Tensor x, WeightMatrix matrix, Tensor? residual = null)
     {
         var y = Ops.Empty(Ops.Cpu, ScalarType.Float32, x.size(0), matrix.Outputs);
-        Product(MatrixView.Of(x), matrix, MatrixView.Of(y), residual is null ? default : MatrixView.Of(residual));
+        var add = residual is null ? default : MatrixView.Of(residual);
+        new WeightProduct(MatrixView.Of(x), matrix, MatrixView.Of(y), add, _rounds).Compute();
         return y;
     }
 
@@ -75,7 +76,7 @@ public sealed unsafe partial class CpuKernels : IKernels
         AddProduct(dW, MatrixView.Of(dY).Transposed, MatrixView.Of(x), scale);
 
     public void LogitsInto(Tensor result, Tensor hidden, WeightMatrix head) =>
-        Product(MatrixView.Of(hidden), head, MatrixView.Of(result), default);
+        new WeightProduct(MatrixView.Of(hidden), head, MatrixView.Of(result), default, _rounds).Compute();
 
     public Tensor RmsNorm(Tensor x, Tensor weight, float eps)
     {
@@ -226,31 +227,6 @@ public sealed unsafe partial class CpuKernels : IKernels
             }
         }
         return result;
-    }
-
-    private void Product(MatrixView x, WeightMatrix matrix, MatrixView result, MatrixView add)
-    {
-        if (matrix.Quantized is QuantizedWeights quantized)
-        {
-            quantized.Forward(x, result, add);
-            return;
-        }
-        var weight = MatrixView.Of(matrix.Weight).Transposed;
-        switch (matrix.Prepared, _rounds && weight.IsNarrow)
-        {
-            case (PackedMatrix packed, true):
-                RoundedProduct.Multiply(x, packed, result, add);
-                break;
-            case (PackedMatrix packed, false):
-                MatrixProduct.Multiply(x, packed, result, add: add);
-                break;
-            case (_, true):
-                RoundedProduct.Multiply(x, weight, result, add);
-                break;
-            default:
-                MatrixProduct.Multiply(x, weight, result, add: add);
-                break;
-        }
     }
 
     private static void AddProduct(Tensor target, MatrixView a, MatrixView b, float scale)

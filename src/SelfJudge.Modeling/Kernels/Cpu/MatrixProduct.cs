@@ -36,9 +36,12 @@ internal static unsafe class MatrixProduct
     }
 
     /// <summary>The same with a matrix that is packed already: where few rows are computed, packing would take most of the time.</summary>
-    public static void Multiply(MatrixView a, PackedMatrix b, MatrixView c, float scale = 1f, MatrixView add = default)
+    /// <param name="panels">The only ones that are multiplied, and that c has columns for; null is all.</param>
+    public static void Multiply(MatrixView a, PackedMatrix b, MatrixView c, float scale = 1f, MatrixView add = default,
+        Range? panels = null)
     {
-        Check(a, b.Depth, b.Columns, c, add);
+        var (first, end, columns) = PanelsOf(b.Columns, panels);
+        Check(a, b.Depth, columns, c, add);
         if (a.ColumnStride != 1)
             throw new ArgumentException("rows of the first matrix must be contiguous");
         var depth = Stretch(b.Depth);
@@ -48,21 +51,22 @@ internal static unsafe class MatrixProduct
                 Progress.Advance();
                 int rows = Math.Min(RowBlock, a.Rows - row), stretch = Math.Min(depth, b.Depth - k);
                 var left = a.Part(row, k, rows, stretch);
-                for (var p = 0; p < b.Panels; p++)
+                for (var p = first; p < end; p++)
                 {
                     // While a panel is multiplied the next one is asked for: else its first use would wait for memory.
                     var panel = new Panel(b.Panel(p, k), b.IsNarrow);
-                    var next = p + 1 < b.Panels ? new Panel(b.Panel(p + 1, k), b.IsNarrow) : panel;
-                    var (target, sum) = Targets(c, add, row, p * PackedMatrix.PanelColumns, isFirst: k == 0);
+                    var next = p + 1 < end ? new Panel(b.Panel(p + 1, k), b.IsNarrow) : panel;
+                    var (target, sum) = Targets(c, add, row, (p - first) * PackedMatrix.PanelColumns, isFirst: k == 0);
                     TimesPanel(left, RegisterTile.MaxRows * left.RowStride, panel, Ahead.Packed(next, stretch), target, scale, sum);
                 }
             }
     }
 
     /// <summary>The same with b = Wᵀ of a quantized matrix. The result has the bits of a product with its weights in float32.</summary>
-    public static void Multiply(MatrixView a, QuantizedMatrix b, MatrixView c, MatrixView add)
+    public static void Multiply(MatrixView a, QuantizedMatrix b, MatrixView c, MatrixView add, Range? panels = null)
     {
-        Check(a, b.Inputs, b.Outputs, c, add);
+        var (first, _, columns) = PanelsOf(b.Outputs, panels);
+        Check(a, b.Inputs, columns, c, add);
         var depth = Stretch(b.Inputs);
         var size = PackedMatrix.PanelWords(depth, isNarrow: false);
         var panel = new Panel((uint*)Scratch.Open(size).Take(size), isNarrow: false);
@@ -70,9 +74,9 @@ internal static unsafe class MatrixProduct
         {
             Progress.Advance();
             var left = a.Part(0, k, a.Rows, Math.Min(depth, b.Inputs - k));
-            for (var j = 0; j < b.Outputs; j += PackedMatrix.PanelColumns)
+            for (var j = 0; j < columns; j += PackedMatrix.PanelColumns)
             {
-                b.Dequantize(j / PackedMatrix.PanelColumns, k, left.Columns, (float*)panel.Words, PackedMatrix.PanelColumns);
+                b.Dequantize(first + j / PackedMatrix.PanelColumns, k, left.Columns, (float*)panel.Words, PackedMatrix.PanelColumns);
                 var (target, sum) = Targets(c, add, 0, j, isFirst: k == 0);
                 TimesPanel(left, RegisterTile.MaxRows * left.RowStride, panel, Ahead.Packed(panel, left.Columns), target, 1f, sum);
             }
@@ -157,10 +161,9 @@ internal static unsafe class MatrixProduct
             A = a.Floats,
             Depth = a.Columns,
             IsNarrow = panel.IsNarrow,
-            Ahead = next.Words,
-            AheadStep = next.Step
         };
-        for (var row = 0; row < a.Rows;)
+        var tiles = (a.Rows + RegisterTile.MaxRows - 1) / RegisterTile.MaxRows * (3 / RegisterTile.MaxStrips);
+        for (int row = 0, tile = 0; row < a.Rows;)
         {
             var rows = Math.Min(RegisterTile.MaxRows, a.Rows - row);
             var target = c.Floats + row * c.RowStride;
@@ -170,6 +173,7 @@ internal static unsafe class MatrixProduct
                 var strips = Math.Min(RegisterTile.MaxStrips, Simd.RoundUp(columns - column, RegisterTile.Strip) / RegisterTile.Strip);
                 var width = Math.Min(strips * RegisterTile.Strip, columns - column);
                 operands.B = panel.Words + column;
+                next.Share(tile++, tiles, &operands);
                 if (width % RegisterTile.Strip == 0)
                 {
                     operands.C = target + column;
@@ -194,7 +198,6 @@ internal static unsafe class MatrixProduct
                 }
                 column += width;
             }
-            operands.Ahead = operands.Ahead == next.Words + 2 * next.Third ? next.Words : operands.Ahead + next.Third;
             operands.A += aTile;
             row += rows;
         }
@@ -207,17 +210,25 @@ internal static unsafe class MatrixProduct
         public readonly bool IsNarrow = isNarrow;
     }
 
-    /// <summary>What is asked for while a panel is multiplied, a third with every tile: lines so many words apart.</summary>
-    private readonly struct Ahead(void* words, long step, long third)
+    /// <summary>What is asked for while a panel is multiplied: packed words, or a line in each of some rows, three times.</summary>
+    private readonly struct Ahead(uint* words, long panelRows, long? rowStride)
     {
-        public readonly uint* Words = (uint*)words;
-        public readonly long Step = step, Third = third;
-
         public static Ahead Packed(Panel panel, int depth) =>
-            new(panel.Words, RegisterTile.Strip, PackedMatrix.PanelWords(depth, panel.IsNarrow) / 3);
+            new(panel.Words, PackedMatrix.PanelWords(depth, panel.IsNarrow) / PackedMatrix.PanelColumns, null);
 
         /// <summary>What a panel will be packed from: 48 columns of float32 beside each other.</summary>
-        public static Ahead Unpacked(MatrixView matrix) => new(matrix.Floats, matrix.RowStride, RegisterTile.Strip);
+        public static Ahead Unpacked(MatrixView matrix) => new((uint*)matrix.Floats, 0, matrix.RowStride);
+
+        /// <summary>Gives one of the panel's tiles its part. Memory is then read all the time, and no line is asked for again.</summary>
+        public void Share(int tile, int tiles, TileOperands* operands)
+        {
+            const int Width = PackedMatrix.PanelColumns;
+            // Of two tiles each skips every third line, which the processor fetches with its neighbour.
+            var step = rowStride is null ? Math.Min(Width / 2, (Width + tiles - 1) / tiles) : RegisterTile.Strip;
+            var isDone = tile * step >= Width;
+            operands->Ahead = isDone ? words : words + tile * step * (rowStride is null ? panelRows : 1);
+            operands->AheadStep = isDone ? 0 : rowStride ?? step;
+        }
     }
 
     // target[i][j] = source[j, i] of the rows of one tile, in rows as long as a whole one has
@@ -246,6 +257,13 @@ internal static unsafe class MatrixProduct
     {
         var stretches = (depth + MaxDepth - 1) / MaxDepth;
         return stretches <= 1 ? depth : Simd.RoundUp((depth + stretches - 1) / stretches, RegisterTile.Strip);
+    }
+
+    /// <summary>Some panels of a matrix of so many columns, and how many columns they have.</summary>
+    internal static (int First, int End, int Columns) PanelsOf(int columns, Range? panels)
+    {
+        var (first, count) = (panels ?? ..).GetOffsetAndLength(PackedMatrix.PanelsOf(columns));
+        return (first, first + count, Math.Clamp(columns - first * PackedMatrix.PanelColumns, 0, count * PackedMatrix.PanelColumns));
     }
 
     internal static void Check(MatrixView a, int depth, int columns, MatrixView c, MatrixView add)

@@ -55,6 +55,13 @@ internal readonly unsafe struct MatrixView
     public void* Address(long row, long column) =>
         (byte*)_start + (row * RowStride + column * ColumnStride) * (IsNarrow ? sizeof(ushort) : sizeof(float));
 
+    /// <summary>Copies the rows of a matrix of float32 to the beginning of another.</summary>
+    public void CopyTo(MatrixView target)
+    {
+        for (var i = 0; i < Rows && Floats != target.Floats; i++)
+            new ReadOnlySpan<float>(Address(i, 0), Columns).CopyTo(new Span<float>(target.Address(i, 0), Columns));
+    }
+
     public MatrixView Part(int row, int column, int rows, int columns) =>
         new(Exists ? Address(row, column) : null, rows, columns, RowStride, ColumnStride, IsNarrow);
 }

@@ -14,17 +14,7 @@ internal sealed unsafe class QuantizedWeights(IReadOnlyList<QuantizedMatrix> par
 
     public int Outputs { get; } = parts.Sum(part => part.Outputs);
 
-    /// <summary>y = x·Wᵀ, plus a matrix where one is given.</summary>
-    public void Forward(MatrixView x, MatrixView y, MatrixView add)
-    {
-        IndexCheck.Same(y.Columns, Outputs, "columns of the product");
-        var first = 0;
-        foreach (var part in parts)
-        {
-            MatrixProduct.Multiply(x, part, y.Part(0, first, y.Rows, part.Outputs), add.Part(0, first, add.Rows, part.Outputs));
-            first += part.Outputs;
-        }
-    }
+    public IReadOnlyList<QuantizedMatrix> Parts => parts;
 
     /// <summary>dY·W</summary>
     public Tensor Backward(Tensor dY)

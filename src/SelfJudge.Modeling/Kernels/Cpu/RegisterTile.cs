@@ -18,7 +18,7 @@ internal unsafe struct TileOperands
     /// <summary>Whether b holds bfloat16, two to a word.</summary>
     public bool IsNarrow;
 
-    /// <summary>Memory to ask for meanwhile: a cache line for every row of b, each so many words after the one before.</summary>
+    /// <summary>Memory to ask for meanwhile: an address for every row of b, each so many words after the one before.</summary>
     public uint* Ahead;
     public long AheadStep;
 }

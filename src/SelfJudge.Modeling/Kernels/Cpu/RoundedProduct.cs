@@ -35,17 +35,18 @@ internal static unsafe class RoundedProduct
     public static void Multiply(MatrixView a, MatrixView b, MatrixView c, MatrixView add = default)
     {
         MatrixProduct.Check(a, b.Rows, b.Columns, c, add);
-        Multiply(a, b, null, c, add);
+        Multiply(a, b, null, 0, c, add);
     }
 
-    /// <summary>The same with a matrix that is packed already.</summary>
-    public static void Multiply(MatrixView a, PackedMatrix b, MatrixView c, MatrixView add = default)
+    /// <summary>The same with a matrix that is packed already, or with some of its panels.</summary>
+    public static void Multiply(MatrixView a, PackedMatrix b, MatrixView c, MatrixView add = default, Range? panels = null)
     {
-        MatrixProduct.Check(a, b.Depth, b.Columns, c, add);
-        Multiply(a, default, b, c, add);
+        var (first, _, columns) = MatrixProduct.PanelsOf(b.Columns, panels);
+        MatrixProduct.Check(a, b.Depth, columns, c, add);
+        Multiply(a, default, b, first, c, add);
     }
 
-    private static void Multiply(MatrixView a, MatrixView b, PackedMatrix? packed, MatrixView c, MatrixView add)
+    private static void Multiply(MatrixView a, MatrixView b, PackedMatrix? packed, int firstPanel, MatrixView c, MatrixView add)
     {
         if (Problem is { } problem)
             throw new InvalidOperationException(problem);
@@ -68,10 +69,10 @@ internal static unsafe class RoundedProduct
                     var columns = Math.Min(PackedMatrix.PanelColumns, c.Columns - j);
                     if (packed is null)
                         PackedMatrix.PackPanel(b.Part(k, j, left.Columns, columns), panel);
-                    var right = packed is null ? panel : packed.Panel(j / PackedMatrix.PanelColumns, k);
+                    var right = packed is null ? panel : packed.Panel(firstPanel + j / PackedMatrix.PanelColumns, k);
                     var target = c.Part(row, j, left.Rows, columns);
                     if (k == 0 && add.Exists)
-                        Copy(add.Part(row, j, left.Rows, columns), target);
+                        add.Part(row, j, left.Rows, columns).CopyTo(target);
                     for (var r = 0; r < left.Rows; r += CallRows)
                         Call(Math.Min(CallRows, left.Rows - r), columns, pairs, rounded + (long)r * pairs, right,
                             target.Floats + r * c.RowStride, c.RowStride, k > 0 || add.Exists);
@@ -105,14 +106,6 @@ internal static unsafe class RoundedProduct
         var upper = x >>> 16;
         var nearest = (x + Vector512.Create(0x7FFFu) + (upper & Vector512<uint>.One)) >>> 16;
         return Vector512.ConditionalSelect(Vector512.IsNaN(x.AsSingle()).AsUInt32(), upper | Vector512.Create(0x40u), nearest);
-    }
-
-    private static void Copy(MatrixView source, MatrixView target)
-    {
-        if (source.Floats == target.Floats)
-            return;
-        for (var i = 0; i < source.Rows; i++)
-            new ReadOnlySpan<float>(source.Address(i, 0), source.Columns).CopyTo(new Span<float>(target.Address(i, 0), source.Columns));
     }
 
     private static (nint, string?) Find()
