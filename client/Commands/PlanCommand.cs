@@ -20,12 +20,7 @@ internal static class PlanCommand
 
     public static Command Create()
     {
-        var recipe = new Option<string>("--recipe")
-        {
-            Description =
-            "A recipe file, or a name from 'recipes list'.",
-            Required = true
-        };
+        var recipe = new OptionOrArgument("recipe", "A recipe file, or a name from 'recipes list'.");
         var model = new Option<string?>("--model")
         {
             Description =
@@ -46,12 +41,12 @@ internal static class PlanCommand
         var memory = Options.Size("--memory", "The device's memory. On a CPU the default is this machine's.");
         var noDryRun = new Option<bool>("--no-dry-run") { Description = "Compute only; measure nothing." };
         var json = new Option<bool>("--json") { Description = "Print JSON instead." };
-        var command = new Command("plan", "Estimate a run's memory, batches, disk space and time.") { recipe, model, data, columns,
-            settings, device, dtype, memory, noDryRun, json };
+        var command = new Command("plan", "Estimate a run's memory, batches, disk space and time.") { recipe.Argument, recipe.Option,
+            model, data, columns, settings, device, dtype, memory, noDryRun, json };
         command.SetAction(async (parse, cancellation) =>
         {
             var target = Target(parse.GetValue(device)!, parse.GetValue(dtype)!, parse.GetValue(memory));
-            var (loaded, read) = RunRecipe.LoadForPlan(parse.GetValue(recipe)!, parse.GetValue(model),
+            var (loaded, read) = RunRecipe.LoadForPlan(recipe.Of(parse), parse.GetValue(model),
                 parse.GetValue(data) is { } one ? [one] : [],
                 CommonOptions.SettingsWith(parse.GetValue(settings), parse.GetValue(columns)));
             var planner = new RunPlanner(loaded, read, target);

@@ -5,6 +5,7 @@ using SelfJudge.Fuzz.Readers;
 Dictionary<string, Func<FuzzedReader>> all = new(StringComparer.Ordinal)
 {
     ["safetensors"] = () => new SafeTensorsFiles(),
+    ["gguf"] = () => new GgufFiles(),
     ["recipe"] = () => new Recipes(),
     ["templates"] = () => new Templates(),
     ["chat-template"] = () => new ChatTemplates(),

@@ -24,7 +24,7 @@ public sealed class PlanTests : IDisposable
     [InlineData("ultrafeedback-self-judge", 128, 4_194_304)]
     public async Task The_papers_recipes_fit_onto_a_gpu_of_80_gb(string recipe, int sequences, long trained)
     {
-        var plan = await Plan("--recipe", Recipe(recipe), "--model", Model(), "--device", "cuda:0", "--memory", "80GB");
+        var plan = await Plan(Recipe(recipe), "--model", Model(), "--device", "cuda:0", "--memory", "80GB");
         Assert.Equal(6_738_415_616, (long)plan["parameters"]!);
         var stage = plan["stages"]!.AsArray().Single()!;
         Assert.Equal((sequences, 2048, trained),
