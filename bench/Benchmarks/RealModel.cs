@@ -52,13 +52,14 @@ internal static class RealModel
             .. new[] { whole, small }.OfType<LlamaCpp>().Select(Func<Task<double>> (l) => () => Task.Run(() => l.Decode(prompts, answers))),
         ]);
 
-        var (limit, sampling, tokens) = (results[0], results[1], answers.Sum(a => a.Length));
+        // The best of all rounds: a limit that a disturbance has lowered would flatter us.
+        var (limit, sampling, tokens) = (results[0].Max(), results[1], answers.Sum(a => a.Length));
         // Forward for reference and policy, and backward without gradients of the frozen weights: three passes, as in full training.
         var step = PairsOf().Sum(p => new[] { p.Chosen.Length, p.Rejected.Length }
             .Sum(n => flops.Training(p.Prompt.Length + n, ModelFlops.Seen(p.Prompt.Length + n), n)));
         return
         [
-            new Figure("machine's limit, float32", Rounds.Median(limit), "GFLOP/s"),
+            new Figure("machine's limit, float32", limit, "GFLOP/s"),
             Figure.OfRounds($"sampling {prompts.Count} answers", Speed(sampling), "tokens/s",
                 Share(prompts.Zip(answers, (p, a) => flops.Sampling(p.Prompt.Length, a.Length)).Sum(), sampling), "of the machine's limit",
                 Target.AtLeast(0.6)),
@@ -71,7 +72,7 @@ internal static class RealModel
         ];
 
         double[] Speed(double[] seconds) => [.. seconds.Select(s => tokens / s)];
-        double[] Share(double operations, double[] seconds) => Rounds.Ratios(seconds.Select(s => operations / s / 1e9), limit);
+        double[] Share(double operations, double[] seconds) => [.. seconds.Select(s => operations / s / 1e9 / limit)];
 
         async Task<double> Judge()
         {

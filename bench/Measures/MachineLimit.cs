@@ -13,7 +13,9 @@ namespace SelfJudge.Bench.Measures;
 internal static class MachineLimit
 {
     private const int Repetitions = 12;
-    private const int Steps = 4_000_000;
+
+    // Long enough for the system to move workers that it has woken on one core to cores of their own.
+    private const int Steps = 24_000_000;
 
     public static Task<double> Measure(ModelHost host) => host.RunExclusive("machine's limit", () =>
     {
