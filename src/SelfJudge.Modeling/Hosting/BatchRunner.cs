@@ -29,7 +29,7 @@ internal sealed class BatchRunner(ModelHostOptions options, HostDevice device, M
     /// <summary>Among which batches are divided.</summary>
     public WorkerPool Workers { get; } = new(device.Workers);
 
-    private ProductTeam Team => field ??= new(Workers, time);
+    private ProductTeam Team => field ??= new(Workers.Count, Workers.Run, time);
 
     /// <summary>Tokens that are held of what was read last.</summary>
     public int HeldTokens => _prefixes?.Cache.Count ?? 0;

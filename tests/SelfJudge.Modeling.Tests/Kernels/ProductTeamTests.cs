@@ -41,7 +41,7 @@ public sealed class ProductTeamTests
         }
         using var workers = new WorkerPool(rows.Length);
         var together = new float[rows.Length][];
-        new ProductTeam(workers, TimeProvider.System).Run(worker => together[worker] = Products(worker), 1);
+        Team(workers, TimeProvider.System).Run(worker => together[worker] = Products(worker), 1);
         Assert.Equal(Enumerable.Range(0, rows.Length).Select(Products), together);
     }
 
@@ -51,7 +51,7 @@ public sealed class ProductTeamTests
         using var scope = Ops.Scope();
         var (matrix, x, result) = (Matrix("float32", 1), Random(1, 2, Inputs), Array.Empty<float>());
         using var workers = new WorkerPool(2);
-        Assert.Contains("does not fit", Assert.Throws<ArgumentException>(() => new ProductTeam(workers, TimeProvider.System).Run(worker =>
+        Assert.Contains("does not fit", Assert.Throws<ArgumentException>(() => Team(workers, TimeProvider.System).Run(worker =>
         {
             using var own = Ops.Scope();
             result = Ops.ToArray(CpuKernels.Instance.Times(worker == 0 ? x.narrow(1, 0, Inputs - 1) : x, matrix));
@@ -65,7 +65,7 @@ public sealed class ProductTeamTests
         using var scope = Ops.Scope();
         var (matrix, x, clock) = (Matrix("float32", 1), Random(1, 2, Inputs), new StallingClock());
         using var workers = new WorkerPool(2);
-        var team = new ProductTeam(workers, clock);
+        var team = Team(workers, clock);
         bool IsHelped()
         {
             var before = clock.HelpersReadings;
@@ -101,6 +101,8 @@ public sealed class ProductTeamTests
         }
         Assert.Equal(await Sample(1), await Sample(3));
     }
+
+    private static ProductTeam Team(WorkerPool workers, TimeProvider time) => new(workers.Count, workers.Run, time);
 
     private static WeightMatrix Matrix(string form, ulong seed)
     {

@@ -1,5 +1,4 @@
 using System.Runtime.ExceptionServices;
-using SelfJudge.Modeling.Workers;
 
 namespace SelfJudge.Modeling.Kernels.Cpu;
 
@@ -8,7 +7,8 @@ namespace SelfJudge.Modeling.Kernels.Cpu;
 /// memory. In a team they meet at each product, and each multiplies its share of the matrix with the rows of all. A worker without
 /// sequences helps too. No bit of a result changes.
 /// </summary>
-internal sealed unsafe class ProductTeam(WorkerPool workers, TimeProvider time)
+/// <param name="runAll">Runs a body once for each worker, all at the same time.</param>
+internal sealed unsafe class ProductTeam(int workers, Action<Action<int>> runAll, TimeProvider time)
 {
     /// <summary>A worker with more rows than this is kept busy by arithmetic, and gains nothing from the rows of others.</summary>
     public const int FewRows = 32;
@@ -22,11 +22,11 @@ internal sealed unsafe class ProductTeam(WorkerPool workers, TimeProvider time)
     [ThreadStatic]
     private static (ProductTeam Team, int Worker)? _member;
 
-    private readonly WeightProduct?[] _asked = new WeightProduct?[workers.Count];
-    private readonly Exception?[] _failures = new Exception?[workers.Count];
-    private readonly float[][] _gathered = [.. Enumerable.Repeat(Array.Empty<float>(), workers.Count)];
-    private readonly SpinningBarrier _barrier = new(workers.Count);
-    private readonly (long Computing, long WithWaiting)[] _ticks = new (long, long)[workers.Count];
+    private readonly WeightProduct?[] _asked = new WeightProduct?[workers];
+    private readonly Exception?[] _failures = new Exception?[workers];
+    private readonly float[][] _gathered = [.. Enumerable.Repeat(Array.Empty<float>(), workers)];
+    private readonly SpinningBarrier _barrier = new(workers);
+    private readonly (long Computing, long WithWaiting)[] _ticks = new (long, long)[workers];
     private int _runsApart, _lastRunsApart;
 
     /// <summary>Computes a product with the team of this thread, if it has one and the matrix is large.</summary>
@@ -40,20 +40,20 @@ internal sealed unsafe class ProductTeam(WorkerPool workers, TimeProvider time)
         return true;
     }
 
-    /// <summary>As <see cref="WorkerPool.Run"/>. A body must not wait for another one.</summary>
+    /// <summary>Runs a body on every worker. A body must not wait for another one.</summary>
     /// <param name="busy">How many workers have work of their own.</param>
     public void Run(Action<int> body, int busy)
     {
         if (_runsApart > 0)
         {
             _runsApart--;
-            workers.Run(body);
+            runAll(body);
             return;
         }
         Array.Clear(_ticks);
-        workers.Run(worker => Join(worker, body));
+        runAll(worker => Join(worker, body));
         // Where other programs take a core, the whole team waits for that one worker at every product.
-        var isHeldUp = _ticks.Max(t => t.WithWaiting) > _ticks.Min(t => t.Computing) * Math.Max(2, workers.Count / Math.Max(1, busy));
+        var isHeldUp = _ticks.Max(t => t.WithWaiting) > _ticks.Min(t => t.Computing) * Math.Max(2, workers / Math.Max(1, busy));
         _runsApart = _lastRunsApart = isHeldUp ? Math.Clamp(4 * _lastRunsApart, 1, MostRunsApart) : 0;
     }
 
@@ -104,11 +104,11 @@ internal sealed unsafe class ProductTeam(WorkerPool workers, TimeProvider time)
     // Workers divide the panels. Where they are more than the panels, or the rows are many, groups of them divide the rows first.
     private void ComputeShare(int worker, WeightProduct[] products)
     {
-        var (all, count, rows) = (products[0], workers.Count, products.Sum(product => product.X.Rows));
-        var groups = Math.Clamp(Math.Max(rows / (3 * FewRows), count / PackedMatrix.PanelsOf(all.Y.Columns)), 1, Math.Min(count, rows));
-        var group = ((worker + 1) * groups - 1) / count;
-        int firstPeer = group * count / groups, peers = (group + 1) * count / groups - firstPeer, peer = worker - firstPeer;
-        int firstRow = rows * firstPeer / count, endRow = rows * (firstPeer + peers) / count;
+        var (all, rows) = (products[0], products.Sum(product => product.X.Rows));
+        var groups = Math.Clamp(Math.Max(rows / (3 * FewRows), workers / PackedMatrix.PanelsOf(all.Y.Columns)), 1, Math.Min(workers, rows));
+        var group = ((worker + 1) * groups - 1) / workers;
+        int firstPeer = group * workers / groups, peers = (group + 1) * workers / groups - firstPeer, peer = worker - firstPeer;
+        int firstRow = rows * firstPeer / workers, endRow = rows * (firstPeer + peers) / workers;
         for (int part = 0, start = 0; part < all.Parts; start += all.ColumnsOf(part++))
         {
             var panels = PackedMatrix.PanelsOf(all.ColumnsOf(part));

@@ -1,4 +1,4 @@
-namespace SelfJudge.Modeling.Workers;
+namespace SelfJudge.Modeling.Kernels.Cpu;
 
 /// <summary>
 /// A barrier for workers that meet thousands of times a second. <see cref="Barrier"/> sleeps after a few microseconds, and waking up takes
