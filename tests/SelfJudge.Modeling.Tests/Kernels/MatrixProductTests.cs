@@ -26,6 +26,8 @@ public sealed class MatrixProductTests : IDisposable
         shapes.Add(200, 97, 300); // more rows than are multiplied with one panel after the other
         shapes.Add(3, 40, 1700); // four stretches
         shapes.Add(300, 1600, 40); // more panels than the gradient of a matrix packs at once
+        shapes.Add(9, 200, 1024); // rows so far apart that they are copied first
+        shapes.Add(9, 2048, 200); // the same in the backward product
         return shapes;
     }
 
@@ -115,7 +117,47 @@ public sealed class MatrixProductTests : IDisposable
         Assert.Equal(Ops.ToArray(AcrossRows(x, wide)), Ops.ToArray(AcrossRows(x, narrow)));
         Cpu.Prepare(matrix);
         Assert.Equal(product, Ops.ToArray(Cpu.Times(x, matrix)));
+        Cpu.Prepare(widened);
+        Assert.Equal(matrix.Prepared!.Bytes, widened.Prepared!.Bytes);
+        Assert.Equal(product, Ops.ToArray(Cpu.Times(x, widened)));
+        Assert.Equal(product, Ops.ToArray(CpuKernels.Rounding.Times(x, widened))); // which rounds for matrices of bfloat16 only
         matrix.Release();
+        widened.Release();
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(31)]
+    [InlineData(96 * 31 - 1)]
+    public void One_weight_that_bfloat16_cannot_hold_keeps_the_packed_copy_in_float32(int element)
+    {
+        var weights = Ops.To(Ops.To(Random(1, 96, 31), ScalarType.BFloat16), ScalarType.Float32);
+        Ops.Floats(weights)[element] = 1.001f;
+        var (matrix, x) = (new WeightMatrix(weights), Random(2, 3, 31));
+        var product = Ops.ToArray(Cpu.Times(x, matrix));
+        Cpu.Prepare(matrix);
+        Assert.Equal(96 * 31 * sizeof(float), matrix.Prepared!.Bytes);
+        Assert.Equal(product, Ops.ToArray(Cpu.Times(x, matrix)));
+        matrix.Release();
+    }
+
+    /// <summary>Stored runs resume to the same bits only as long as this order holds.</summary>
+    [Theory]
+    [InlineData(512, 512)]
+    [InlineData(577, 304)]
+    [InlineData(1024, 512)]
+    [InlineData(1100, 368)]
+    public void An_element_is_a_chain_of_multiply_adds_for_each_stretch_of_depth(int depth, int stretch)
+    {
+        const int Rows = 9, Columns = 197;
+        Tensor x = Random(1, Rows, depth), w = Random(2, Columns, depth), target = Random(3, Rows, Columns);
+        float[] a = Ops.ToArray(x), b = Ops.ToArray(w), expected = Ops.ToArray(target);
+        for (var i = 0; i < expected.Length; i++)
+            foreach (var part in Enumerable.Range(0, depth).Chunk(stretch))
+                expected[i] = MathF.FusedMultiplyAdd(0.3f, part.Aggregate(0f, (sum, k) =>
+                    MathF.FusedMultiplyAdd(a[i / Columns * depth + k], b[i % Columns * depth + k], sum)), expected[i]);
+        Cpu.AddTimes(target, x, new WeightMatrix(w), 0.3f);
+        Assert.Equal(expected, Ops.ToArray(target));
     }
 
     // x·wᵀ with x read across its rows, as it is where the gradient of a matrix is computed.

@@ -99,6 +99,8 @@ public sealed class StageMemoryTests
         await using var training = await host.OpenTrainingAsync(new TrainingSpec("policy", "base", "base", lora, 1, new OptimizerOptions()),
             default);
         var policy = host.Find("policy").Model;
+        // A new adapter's zeros fit bfloat16, and would be packed in half the memory.
+        await training.StepAsync(new PreferenceObjective([new PreferencePair([1, 2], [3], [4])], new PreferenceLoss()), 1e-3);
         await host.SampleAsync("policy", new SamplePrompt([1, 2, 3], [1, 2], new SamplingOptions { MaxNewTokens = 3 }), null, default);
         var packed = policy.PreparedBytes;
         Assert.Equal(ModelMemory.Packed(config, lora, isNarrow: dtype == WeightDtype.BFloat16 && adapted), packed);

@@ -10,11 +10,17 @@ namespace SelfJudge.Modeling.Kernels.Cpu;
 /// </summary>
 internal static unsafe class MatrixProduct
 {
-    // Of depth at a time: a panel of so much stays in the second-level cache.
-    private const int MaxDepth = 512;
+    // The longest stretch of depth. A panel of twice as much stays in the second-level cache.
+    private const int MaxStretch = 512;
 
-    // Rows that are multiplied with one panel after the other: they stay in the second-level cache too.
-    private const int RowBlock = 192;
+    // Elements of the rows that are multiplied with one panel after the other: they stay in the second-level cache too.
+    private const int RowBlockElements = 192 * 576;
+
+    // Rows that begin a multiple of so many floats apart drive each other out of the caches, so a slab of them is copied first.
+    private const int CacheWay = 1024, MostCopiedRows = 512;
+
+    // Whole tiles, for both widths of vectors.
+    private const int RowUnit = 24;
 
     // Where a is read across its rows (the gradient of a matrix), so much depth and so many panels of b are packed at once.
     private const int DepthAcross = 256;
@@ -44,20 +50,20 @@ internal static unsafe class MatrixProduct
         Check(a, b.Depth, columns, c, add);
         if (a.ColumnStride != 1)
             throw new ArgumentException("rows of the first matrix must be contiguous");
-        var depth = Stretch(b.Depth);
-        for (var row = 0; row < a.Rows; row += RowBlock)
-            for (var k = 0; k < b.Depth; k += depth)
+        var (stretch, slab) = Stretches(b.Depth);
+        var block = Math.Min(8 * RowUnit, Simd.RoundDown(RowBlockElements / Math.Max(1, slab), RowUnit));
+        for (var row = 0; row < a.Rows; row += block)
+            for (var k = 0; k < b.Depth; k += slab)
             {
                 Progress.Advance();
-                int rows = Math.Min(RowBlock, a.Rows - row), stretch = Math.Min(depth, b.Depth - k);
-                var left = a.Part(row, k, rows, stretch);
+                var left = a.Part(row, k, Math.Min(block, a.Rows - row), Math.Min(slab, b.Depth - k));
                 for (var p = first; p < end; p++)
                 {
                     // While a panel is multiplied the next one is asked for: else its first use would wait for memory.
-                    var panel = new Panel(b.Panel(p, k), b.IsNarrow);
-                    var next = p + 1 < end ? new Panel(b.Panel(p + 1, k), b.IsNarrow) : panel;
+                    var next = p + 1 < end ? b.Panel(p + 1, k) : k + slab < b.Depth ? b.Panel(first, k + slab) : null;
+                    var ahead = next == null ? default : Prefetcher.OfWords(next, PackedMatrix.PanelWords(slab, b.IsNarrow));
                     var (target, sum) = Targets(c, add, row, (p - first) * PackedMatrix.PanelColumns, isFirst: k == 0);
-                    TimesPanel(left, RegisterTile.MaxRows * left.RowStride, panel, Ahead.Packed(next, stretch), target, scale, sum);
+                    new PanelProduct(b.Panel(p, k), b.IsNarrow, stretch, ahead).Multiply(left, target, scale, sum);
                 }
             }
     }
@@ -67,43 +73,51 @@ internal static unsafe class MatrixProduct
     {
         var (first, _, columns) = PanelsOf(b.Outputs, panels);
         Check(a, b.Inputs, columns, c, add);
-        var depth = Stretch(b.Inputs);
+        var depth = Stretches(b.Inputs).Length;
         var size = PackedMatrix.PanelWords(depth, isNarrow: false);
-        var panel = new Panel((uint*)Scratch.Open(size).Take(size), isNarrow: false);
+        var panel = (uint*)Scratch.Open(size).Take(size);
         for (var k = 0; k < b.Inputs; k += depth)
         {
             Progress.Advance();
             var left = a.Part(0, k, a.Rows, Math.Min(depth, b.Inputs - k));
             for (var j = 0; j < columns; j += PackedMatrix.PanelColumns)
             {
-                b.Dequantize(first + j / PackedMatrix.PanelColumns, k, left.Columns, (float*)panel.Words, PackedMatrix.PanelColumns);
+                b.Dequantize(first + j / PackedMatrix.PanelColumns, k, left.Columns, (float*)panel, PackedMatrix.PanelColumns);
                 var (target, sum) = Targets(c, add, 0, j, isFirst: k == 0);
-                TimesPanel(left, RegisterTile.MaxRows * left.RowStride, panel, Ahead.Packed(panel, left.Columns), target, 1f, sum);
+                new PanelProduct(panel, isNarrow: false, depth).Multiply(left, target, 1f, sum);
             }
         }
     }
 
     private static void ByPanels(MatrixView a, MatrixView b, MatrixView c, float scale, MatrixView add)
     {
-        var depth = Stretch(b.Rows);
-        var size = PackedMatrix.PanelWords(depth, b.IsNarrow);
-        var panel = new Panel((uint*)Scratch.Open(size).Take(size), b.IsNarrow);
-        for (var k = 0; k < b.Rows; k += depth)
+        var (stretch, slab) = Stretches(b.Rows);
+        var size = PackedMatrix.PanelWords(slab, b.IsNarrow);
+        var copies = a.RowStride % CacheWay == 0 && a.Rows <= MostCopiedRows && b.Columns >= 4 * PackedMatrix.PanelColumns;
+        var copyStride = copies ? Simd.RoundUp(slab, 2 * Simd.Lanes) + Simd.Lanes : 0;
+        var scratch = Scratch.Open(size + a.Rows * copyStride);
+        var panel = (uint*)scratch.Take(size);
+        var copy = new MatrixView(scratch.Take(a.Rows * copyStride), a.Rows, slab, copyStride);
+        for (var k = 0; k < b.Rows; k += slab)
         {
             Progress.Advance();
-            var stretch = Math.Min(depth, b.Rows - k);
-            var left = a.Part(0, k, a.Rows, stretch);
+            var left = a.Part(0, k, a.Rows, Math.Min(slab, b.Rows - k));
+            if (copies)
+            {
+                left.CopyTo(copy);
+                left = copy.Part(0, 0, left.Rows, left.Columns);
+            }
             for (var j = 0; j < b.Columns; j += PackedMatrix.PanelColumns)
             {
-                PackedMatrix.PackPanel(b.Part(k, j, stretch, Math.Min(PackedMatrix.PanelColumns, b.Columns - j)), panel.Words);
-                // What is packed next is asked for: the columns beside these, or the first ones of the next stretch.
-                var isLast = j + PackedMatrix.PanelColumns >= b.Columns;
-                var next = b.IsNarrow || b.ColumnStride != 1 ? Ahead.Packed(panel, stretch)
-                    : Ahead.Unpacked(isLast ? b.From(k + depth, 0) : b.From(k, j + PackedMatrix.PanelColumns));
+                PackedMatrix.PackPanel(Source(k, j), panel, prefetches: false);
+                var next = j + PackedMatrix.PanelColumns < b.Columns ? Source(k, j + PackedMatrix.PanelColumns) : Source(k + slab, 0);
                 var (target, sum) = Targets(c, add, 0, j, isFirst: k == 0);
-                TimesPanel(left, RegisterTile.MaxRows * left.RowStride, panel, next, target, scale, sum);
+                new PanelProduct(panel, b.IsNarrow, stretch, Prefetcher.Of(next)).Multiply(left, target, scale, sum);
             }
         }
+
+        MatrixView Source(int k, int j) =>
+            b.Part(k, j, Math.Clamp(b.Rows - k, 0, slab), Math.Min(PackedMatrix.PanelColumns, b.Columns - j));
     }
 
     // Rows of a are packed, so that the elements of a tile lie side by side, and multiplied with one panel after the other.
@@ -132,9 +146,9 @@ internal static unsafe class MatrixProduct
                     var left = new MatrixView(rowsOfA, stretch, rows, tile).Transposed;
                     for (var j = 0; j < width; j += PackedMatrix.PanelColumns)
                     {
-                        var panel = new Panel(packed + j / PackedMatrix.PanelColumns * panelSize, b.IsNarrow);
+                        var panel = packed + j / PackedMatrix.PanelColumns * panelSize;
                         var (target, sum) = Targets(c, add, row, first + j, isFirst: k == 0);
-                        TimesPanel(left, tile * stretch, panel, Ahead.Packed(panel, stretch), target, scale, sum);
+                        new PanelProduct(panel, b.IsNarrow, stretch).Multiply(left, target, scale, sum, tile * stretch);
                     }
                 }
             }
@@ -147,88 +161,6 @@ internal static unsafe class MatrixProduct
     {
         var target = c.From(row, column);
         return (target, isFirst ? add.From(row, column) : target);
-    }
-
-    // c[rows of a, up to 48 columns of the panel]; the rows of a tile begin aTile elements after those of the one before.
-    private static void TimesPanel(MatrixView a, long aTile, Panel panel, Ahead next, MatrixView c, float scale, MatrixView add)
-    {
-        var buffer = stackalloc float[8 * PackedMatrix.PanelColumns];
-        var columns = Math.Min(PackedMatrix.PanelColumns, c.Columns);
-        var operands = new TileOperands
-        {
-            ARow = a.RowStride,
-            ADepth = a.ColumnStride,
-            A = a.Floats,
-            Depth = a.Columns,
-            IsNarrow = panel.IsNarrow,
-        };
-        var tiles = (a.Rows + RegisterTile.MaxRows - 1) / RegisterTile.MaxRows * (3 / RegisterTile.MaxStrips);
-        for (int row = 0, tile = 0; row < a.Rows;)
-        {
-            var rows = Math.Min(RegisterTile.MaxRows, a.Rows - row);
-            var target = c.Floats + row * c.RowStride;
-            var sum = add.Exists ? add.Floats + row * add.RowStride : null;
-            for (var column = 0; column < columns;)
-            {
-                var strips = Math.Min(RegisterTile.MaxStrips, Simd.RoundUp(columns - column, RegisterTile.Strip) / RegisterTile.Strip);
-                var width = Math.Min(strips * RegisterTile.Strip, columns - column);
-                operands.B = panel.Words + column;
-                next.Share(tile++, tiles, &operands);
-                if (width % RegisterTile.Strip == 0)
-                {
-                    operands.C = target + column;
-                    operands.Add = sum == null ? null : sum + column;
-                    (operands.CRow, operands.AddRow, operands.Scale) = (c.RowStride, add.RowStride, scale);
-                    RegisterTile.Multiply(rows, strips, &operands);
-                }
-                else
-                {
-                    // The last columns fill no vector: they are computed beside the matrix.
-                    operands.C = buffer;
-                    operands.Add = null;
-                    (operands.CRow, operands.Scale) = (PackedMatrix.PanelColumns, 1f);
-                    RegisterTile.Multiply(rows, strips, &operands);
-                    for (var r = 0; r < rows; r++)
-                        for (var j = 0; j < width; j++)
-                        {
-                            var value = buffer[r * PackedMatrix.PanelColumns + j];
-                            target[r * c.RowStride + column + j] = sum == null ? value * scale
-                                : MathF.FusedMultiplyAdd(value, scale, sum[r * add.RowStride + column + j]);
-                        }
-                }
-                column += width;
-            }
-            operands.A += aTile;
-            row += rows;
-        }
-    }
-
-    /// <summary>A panel of a packed matrix, or a stretch of its depth.</summary>
-    private readonly struct Panel(uint* words, bool isNarrow)
-    {
-        public readonly uint* Words = words;
-        public readonly bool IsNarrow = isNarrow;
-    }
-
-    /// <summary>What is asked for while a panel is multiplied: packed words, or a line in each of some rows, three times.</summary>
-    private readonly struct Ahead(uint* words, long panelRows, long? rowStride)
-    {
-        public static Ahead Packed(Panel panel, int depth) =>
-            new(panel.Words, PackedMatrix.PanelWords(depth, panel.IsNarrow) / PackedMatrix.PanelColumns, null);
-
-        /// <summary>What a panel will be packed from: 48 columns of float32 beside each other.</summary>
-        public static Ahead Unpacked(MatrixView matrix) => new((uint*)matrix.Floats, 0, matrix.RowStride);
-
-        /// <summary>Gives one of the panel's tiles its part. Memory is then read all the time, and no line is asked for again.</summary>
-        public void Share(int tile, int tiles, TileOperands* operands)
-        {
-            const int Width = PackedMatrix.PanelColumns;
-            // Of two tiles each skips every third line, which the processor fetches with its neighbour.
-            var step = rowStride is null ? Math.Min(Width / 2, (Width + tiles - 1) / tiles) : RegisterTile.Strip;
-            var isDone = tile * step >= Width;
-            operands->Ahead = isDone ? words : words + tile * step * (rowStride is null ? panelRows : 1);
-            operands->AheadStep = isDone ? 0 : rowStride ?? step;
-        }
     }
 
     // target[i][j] = source[j, i] of the rows of one tile, in rows as long as a whole one has
@@ -253,10 +185,13 @@ internal static unsafe class MatrixProduct
         }
     }
 
-    private static int Stretch(int depth)
+    // The length of the stretches that are summed by themselves, which decides the bits, and the depth of a panel, which does not.
+    // Two stretches share a panel, so that the result is written once and the matrix is read from beginning to end.
+    private static (int Length, int Slab) Stretches(int depth)
     {
-        var stretches = (depth + MaxDepth - 1) / MaxDepth;
-        return stretches <= 1 ? depth : Simd.RoundUp((depth + stretches - 1) / stretches, RegisterTile.Strip);
+        var count = (depth + MaxStretch - 1) / MaxStretch;
+        var length = count <= 1 ? depth : Simd.RoundUp((depth + count - 1) / count, RegisterTile.Strip);
+        return (length, count <= 2 ? depth : length);
     }
 
     /// <summary>Some panels of a matrix of so many columns, and how many columns they have.</summary>

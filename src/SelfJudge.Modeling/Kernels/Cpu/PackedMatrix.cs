@@ -18,9 +18,9 @@ internal sealed unsafe class PackedMatrix : IPreparedMatrix
 
     private uint* _memory;
 
-    private PackedMatrix(MatrixView matrix)
+    private PackedMatrix(MatrixView matrix, bool isNarrow)
     {
-        (Depth, Columns, IsNarrow) = (matrix.Rows, matrix.Columns, matrix.IsNarrow);
+        (Depth, Columns, IsNarrow, IsOfFloat32) = (matrix.Rows, matrix.Columns, isNarrow, !matrix.IsNarrow);
         _memory = (uint*)NativeMemory.AlignedAlloc((nuint)Bytes, 4096);
         NativeHeap.PreferHugePages((nint)_memory, Bytes);
     }
@@ -30,6 +30,10 @@ internal sealed unsafe class PackedMatrix : IPreparedMatrix
     public int Depth { get; }
     public int Columns { get; }
     public bool IsNarrow { get; }
+
+    /// <summary>Whether the matrix itself is float32, whatever its copy is.</summary>
+    public bool IsOfFloat32 { get; }
+
     public int Panels => PanelsOf(Columns);
     public long Bytes => BytesOf(Depth, Columns, IsNarrow);
 
@@ -38,22 +42,25 @@ internal sealed unsafe class PackedMatrix : IPreparedMatrix
     /// <summary>Words of 32 bits that a panel takes.</summary>
     public static long PanelWords(long depth, bool isNarrow) => (isNarrow ? (depth + 1) / 2 : depth) * PanelColumns;
 
-    /// <summary>Packs a matrix; null where there is no memory for it.</summary>
+    /// <summary>
+    /// Packs a matrix; null where there is no memory for it. Most float32 weights were read from bfloat16. They are packed as that,
+    /// which changes no bit of a product and halves what generation has to read.
+    /// </summary>
     public static PackedMatrix? TryPack(MatrixView matrix)
     {
-        PackedMatrix packed;
         try
         {
-            packed = new PackedMatrix(matrix);
+            if (!matrix.IsNarrow && TryPackHalves(matrix) is { } halves)
+                return halves;
+            var packed = new PackedMatrix(matrix, matrix.IsNarrow);
+            for (var p = 0; p < packed.Panels; p++)
+                PackPanel(PanelOf(matrix, p), packed.Panel(p, 0));
+            return packed;
         }
         catch (OutOfMemoryException)
         {
             return null;
         }
-        for (var p = 0; p < packed.Panels; p++)
-            PackPanel(matrix.Part(0, p * PanelColumns, matrix.Rows, Math.Min(PanelColumns, matrix.Columns - p * PanelColumns)),
-                packed.Panel(p, 0));
-        return packed;
     }
 
     /// <summary>What a packed matrix takes.</summary>
@@ -70,14 +77,46 @@ internal sealed unsafe class PackedMatrix : IPreparedMatrix
     }
 
     /// <summary>Writes a matrix of at most 48 columns as a panel.</summary>
-    public static void PackPanel(MatrixView matrix, uint* panel)
+    /// <param name="prefetches">False if the caller has prefetched the matrix.</param>
+    public static void PackPanel(MatrixView matrix, uint* panel, bool prefetches = true)
     {
         if (matrix.Columns < PanelColumns)
             new Span<uint>(panel, (int)PanelWords(matrix.Rows, matrix.IsNarrow)).Clear();
         if (matrix.ColumnStride == 1)
-            PackAlong(matrix, panel);
+            PackAlong(matrix, panel, prefetches);
         else
-            PackAcross(matrix, panel);
+            PackAcross(matrix, panel, prefetches);
+    }
+
+    private static MatrixView PanelOf(MatrixView matrix, int index) =>
+        matrix.Part(0, index * PanelColumns, matrix.Rows, Math.Min(PanelColumns, matrix.Columns - index * PanelColumns));
+
+    // Null as soon as an element needs more than its upper 16 bits.
+    private static PackedMatrix? TryPackHalves(MatrixView matrix)
+    {
+        if (matrix.Rows == 0 || matrix.Columns == 0 || (ushort)*(uint*)matrix.Floats != 0)
+            return null;
+        var words = PanelWords(matrix.Rows + 1, isNarrow: false);
+        var whole = (uint*)Scratch.Open(words).Take(words);
+        new Span<uint>(whole + words - PanelColumns, PanelColumns).Clear(); // what follows the last of an odd depth
+        var (packed, bits) = (new PackedMatrix(matrix, isNarrow: true), Vector512<uint>.Zero);
+        for (var p = 0; p < packed.Panels; p++)
+        {
+            PackPanel(PanelOf(matrix, p), whole);
+            for (uint* row = whole, target = packed.Panel(p, 0); target < packed.Panel(p + 1, 0); row += 2 * PanelColumns)
+                for (var j = 0; j < PanelColumns; j += Simd.Lanes, target += Simd.Lanes)
+                {
+                    Vector512<uint> earlier = Vector512.Load(row + j), later = Vector512.Load(row + PanelColumns + j);
+                    bits |= earlier | later;
+                    (earlier >>> 16 | later).Store(target);
+                }
+            if (bits << 16 != Vector512<uint>.Zero)
+            {
+                packed.Dispose();
+                return null;
+            }
+        }
+        return packed;
     }
 
     private void Free()
@@ -87,13 +126,13 @@ internal sealed unsafe class PackedMatrix : IPreparedMatrix
     }
 
     // Rows of the matrix lie as they do in the panel; two of bfloat16 become one of words.
-    private static void PackAlong(MatrixView matrix, uint* panel)
+    private static void PackAlong(MatrixView matrix, uint* panel, bool prefetches)
     {
         var step = matrix.IsNarrow ? 2 : 1;
         for (var i = 0; i < matrix.Rows; i += step, panel += PanelColumns)
         {
-            // The rows lie too far apart for the processor to foresee them. Products in float32 prefetch while they multiply.
-            if (matrix.IsNarrow)
+            // The rows lie too far apart for the processor to foresee them.
+            if (prefetches && matrix.IsNarrow)
                 for (var row = i + RowsAhead; row < i + RowsAhead + 2; row++)
                 {
                     Simd.Prefetch(matrix.Address(row, 0));
@@ -116,23 +155,22 @@ internal sealed unsafe class PackedMatrix : IPreparedMatrix
     // Columns of the matrix lie one after the other: eight by eight words are turned at a time. A few rows of the panel are
     // finished before the next are begun, so that what is written stays in the first-level cache; what is read is read by whole
     // cache lines, since columns that begin a power of two apart would drive each other out of it.
-    private static void PackAcross(MatrixView matrix, uint* panel)
+    private static void PackAcross(MatrixView matrix, uint* panel, bool prefetches)
     {
         int perWord = matrix.IsNarrow ? 2 : 1, wide = matrix.RowStride == 1 ? Simd.RoundDown(matrix.Columns, Simd.Width) : 0;
         var turned = wide > 0 ? Simd.RoundDown(matrix.Rows / perWord, Simd.Width) : 0;
+        var start = (byte*)matrix.Address(0, 0);
+        var columnBytes = (byte*)matrix.Address(0, 1) - start;
         for (var first = 0; first < turned; first += LineWords)
         {
             // The columns of the next panel are asked for meanwhile: no processor foresees so many streams.
-            for (var j = 0; j < wide; j++)
+            for (var j = 0; j < wide && prefetches; j++)
                 Simd.Prefetch(matrix.Address(first * perWord, j + PanelColumns));
             var end = Math.Min(first + LineWords, turned);
             for (var j = 0; j < wide; j += Simd.Width)
                 for (var i = first; i < end; i += Simd.Width)
-                {
-                    var source = (byte*)matrix.Address(i * perWord, j);
-                    Simd.Transpose8(source, (byte*)matrix.Address(i * perWord, j + 1) - source, (float*)panel + i * PanelColumns + j,
+                    Simd.Transpose8(start + j * columnBytes + i * sizeof(uint), columnBytes, (float*)panel + i * PanelColumns + j,
                         PanelColumns);
-                }
             for (var i = first; i < end; i++)
                 for (var j = wide; j < matrix.Columns; j++)
                     panel[i * PanelColumns + j] = Word(matrix, i * perWord, j);

@@ -4,82 +4,145 @@ using System.Runtime.Intrinsics.X86;
 
 namespace SelfJudge.Modeling.Kernels.Cpu;
 
+// One strip in registers of 256 bits, with the same results. When the compiler splits vectors of 512 bits itself, it copies seven of
+// the twelve sums in every round.
 internal static unsafe partial class RegisterTile
 {
     private static readonly delegate*<TileOperands*, void>[] Avx2Tiles =
         [&MultiplyAvx2<One>, &MultiplyAvx2<Two>, &MultiplyAvx2<Three>, &MultiplyAvx2<Four>, &MultiplyAvx2<Five>, &MultiplyAvx2<Six>];
 
-    // One strip of float32 in registers of 256 bits, with the same results. When the compiler splits vectors of 512 bits itself, it
-    // copies seven of the twelve sums in every round.
+    private static readonly delegate*<TileOperands*, void>[] NarrowAvx2Tiles =
+    [
+        &MultiplyNarrowAvx2<One>, &MultiplyNarrowAvx2<Two>, &MultiplyNarrowAvx2<Three>,
+        &MultiplyNarrowAvx2<Four>, &MultiplyNarrowAvx2<Five>, &MultiplyNarrowAvx2<Six>,
+    ];
+
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private static void MultiplyAvx2<TRows>(TileOperands* o)
         where TRows : struct, ICount
     {
-        Vector256<float> l0 = default, l1 = default, l2 = default, l3 = default, l4 = default, l5 = default;
-        Vector256<float> h0 = default, h1 = default, h2 = default, h3 = default, h4 = default, h5 = default;
-        float* a0 = o->A, a1 = a0 + o->ARow, a2 = a1 + o->ARow, a3 = a2 + o->ARow, a4 = a3 + o->ARow, a5 = a4 + o->ARow;
-        float* b = (float*)o->B, end = b + (long)o->Depth * PackedMatrix.PanelColumns;
-        var ahead = o->Ahead;
-        for (long at = 0, step = o->ADepth, aheadStep = o->AheadStep; b < end; at += step, b += PackedMatrix.PanelColumns)
+        var tile = new Avx2Tile<TRows>(o);
+        float* b = (float*)o->B, end = b + (long)o->Depth * Width;
+        for (long at = 0, step = o->ADepth; b < end;)
         {
-            Vector256<float> low = Vector256.Load(b), high = Vector256.Load(b + Simd.Width);
-            Simd.Prefetch(ahead);
-            ahead += aheadStep;
-            var a = Avx.BroadcastScalarToVector256(a0 + at);
-            l0 = Fma.MultiplyAdd(a, low, l0);
-            h0 = Fma.MultiplyAdd(a, high, h0);
-            if (TRows.Value == 1)
-                continue;
-            a = Avx.BroadcastScalarToVector256(a1 + at);
-            l1 = Fma.MultiplyAdd(a, low, l1);
-            h1 = Fma.MultiplyAdd(a, high, h1);
-            if (TRows.Value == 2)
-                continue;
-            a = Avx.BroadcastScalarToVector256(a2 + at);
-            l2 = Fma.MultiplyAdd(a, low, l2);
-            h2 = Fma.MultiplyAdd(a, high, h2);
-            if (TRows.Value == 3)
-                continue;
-            a = Avx.BroadcastScalarToVector256(a3 + at);
-            l3 = Fma.MultiplyAdd(a, low, l3);
-            h3 = Fma.MultiplyAdd(a, high, h3);
-            if (TRows.Value == 4)
-                continue;
-            a = Avx.BroadcastScalarToVector256(a4 + at);
-            l4 = Fma.MultiplyAdd(a, low, l4);
-            h4 = Fma.MultiplyAdd(a, high, h4);
-            if (TRows.Value == 5)
-                continue;
-            a = Avx.BroadcastScalarToVector256(a5 + at);
-            l5 = Fma.MultiplyAdd(a, low, l5);
-            h5 = Fma.MultiplyAdd(a, high, h5);
+            o->Ahead.Next();
+            var stop = b + Chunk * Width < end ? b + Chunk * Width : end;
+            do
+            {
+                tile.Add(at, Vector256.Load(b), Vector256.Load(b + Simd.Width));
+                at += step;
+            }
+            while ((b += Width) < stop);
         }
-        Store(o, 0, l0, h0);
-        if (TRows.Value > 1)
-            Store(o, 1, l1, h1);
-        if (TRows.Value > 2)
-            Store(o, 2, l2, h2);
-        if (TRows.Value > 3)
-            Store(o, 3, l3, h3);
-        if (TRows.Value > 4)
-            Store(o, 4, l4, h4);
-        if (TRows.Value > 5)
-            Store(o, 5, l5, h5);
+        tile.Store(o);
     }
 
-    [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private static void Store(TileOperands* o, int row, Vector256<float> low, Vector256<float> high)
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    private static void MultiplyNarrowAvx2<TRows>(TileOperands* o)
+        where TRows : struct, ICount
     {
-        var scale = Vector256.Create(o->Scale);
-        float* c = o->C + row * o->CRow, add = o->Add;
-        if (add == null)
+        var tile = new Avx2Tile<TRows>(o);
+        var upper = Vector256.Create(0xFFFF0000u);
+        uint* b = o->B, end = b + (long)(o->Depth / 2) * Width;
+        long at = 0, step = o->ADepth;
+        while (b < end)
         {
-            (low * scale).Store(c);
-            (high * scale).Store(c + Simd.Width);
-            return;
+            o->Ahead.Next();
+            var stop = b + Chunk / 2 * Width < end ? b + Chunk / 2 * Width : end;
+            do
+            {
+                tile.Add(at, (Vector256.Load(b) << 16).AsSingle(), (Vector256.Load(b + Simd.Width) << 16).AsSingle());
+                at += step;
+                tile.Add(at, (Reload(b) & upper).AsSingle(), (Reload(b + Simd.Width) & upper).AsSingle());
+                at += step;
+            }
+            while ((b += Width) < stop);
         }
-        add += row * o->AddRow;
-        Fma.MultiplyAdd(low, scale, Vector256.Load(add)).Store(c);
-        Fma.MultiplyAdd(high, scale, Vector256.Load(add + Simd.Width)).Store(c + Simd.Width);
+        if (o->Depth % 2 == 1)
+            tile.Add(at, (Vector256.Load(b) << 16).AsSingle(), (Vector256.Load(b + Simd.Width) << 16).AsSingle());
+        tile.Store(o);
+    }
+
+    // A load that the compiler does not merge with an earlier one: no register is free to keep the words in.
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static Vector256<uint> Reload(uint* words) => Avx.LoadAlignedVector256(words);
+
+    private struct Avx2Tile<TRows>
+        where TRows : struct, ICount
+    {
+        private readonly float* _a0, _a1, _a2, _a3, _a4, _a5;
+        private Avx2Sums _c0, _c1, _c2, _c3, _c4, _c5;
+
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
+        public Avx2Tile(TileOperands* o)
+        {
+            _a0 = o->A;
+            _a1 = _a0 + o->ARow;
+            _a2 = _a1 + o->ARow;
+            _a3 = _a2 + o->ARow;
+            _a4 = _a3 + o->ARow;
+            _a5 = _a4 + o->ARow;
+        }
+
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
+        public void Add(long at, Vector256<float> low, Vector256<float> high)
+        {
+            _c0.Add(_a0 + at, low, high);
+            if (TRows.Value > 1)
+                _c1.Add(_a1 + at, low, high);
+            if (TRows.Value > 2)
+                _c2.Add(_a2 + at, low, high);
+            if (TRows.Value > 3)
+                _c3.Add(_a3 + at, low, high);
+            if (TRows.Value > 4)
+                _c4.Add(_a4 + at, low, high);
+            if (TRows.Value > 5)
+                _c5.Add(_a5 + at, low, high);
+        }
+
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
+        public readonly void Store(TileOperands* o)
+        {
+            _c0.Store(o, 0);
+            if (TRows.Value > 1)
+                _c1.Store(o, 1);
+            if (TRows.Value > 2)
+                _c2.Store(o, 2);
+            if (TRows.Value > 3)
+                _c3.Store(o, 3);
+            if (TRows.Value > 4)
+                _c4.Store(o, 4);
+            if (TRows.Value > 5)
+                _c5.Store(o, 5);
+        }
+    }
+
+    private struct Avx2Sums
+    {
+        private Vector256<float> _low, _high;
+
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
+        public void Add(float* a, Vector256<float> low, Vector256<float> high)
+        {
+            var factor = Avx.BroadcastScalarToVector256(a);
+            _low = Fma.MultiplyAdd(factor, low, _low);
+            _high = Fma.MultiplyAdd(factor, high, _high);
+        }
+
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
+        public readonly void Store(TileOperands* o, int row)
+        {
+            var scale = Vector256.Create(o->Scale);
+            float* c = o->C + row * o->CRow, add = o->Add;
+            if (add == null)
+            {
+                (_low * scale).Store(c);
+                (_high * scale).Store(c + Simd.Width);
+                return;
+            }
+            add += row * o->AddRow;
+            Fma.MultiplyAdd(_low, scale, Vector256.Load(add)).Store(c);
+            Fma.MultiplyAdd(_high, scale, Vector256.Load(add + Simd.Width)).Store(c + Simd.Width);
+        }
     }
 }

@@ -18,9 +18,7 @@ internal unsafe struct TileOperands
     /// <summary>Whether b holds bfloat16, two to a word.</summary>
     public bool IsNarrow;
 
-    /// <summary>Memory to ask for meanwhile: an address for every row of b, each so many words after the one before.</summary>
-    public uint* Ahead;
-    public long AheadStep;
+    public Prefetcher Ahead;
 }
 
 /// <summary>
@@ -32,12 +30,17 @@ internal static unsafe partial class RegisterTile
 {
     public const int Strip = Simd.Lanes;
 
+    private const int Width = PackedMatrix.PanelColumns;
+
     private static Vector512<uint> Upper => Vector512.Create(0xFFFF0000u);
 
     // 8 × 3 sums, three vectors of b and one of a fill 28 of 32 registers of 512 bits. With registers of 256 bits a vector
     // takes two: 6 × 1 sums, one vector of b and one of a fill 15 of 16.
     public static int MaxRows => Vector512.IsHardwareAccelerated ? 8 : 6;
     public static int MaxStrips => Vector512.IsHardwareAccelerated ? 3 : 1;
+
+    /// <summary>Steps of depth between two turns of the prefetcher: about 100 cycles.</summary>
+    public static int Chunk => Vector512.IsHardwareAccelerated ? 8 : 16;
 
     private static readonly delegate*<TileOperands*, void>[] Tiles =
     [
@@ -66,7 +69,7 @@ internal static unsafe partial class RegisterTile
     /// <param name="rows">1 to <see cref="MaxRows"/>.</param>
     /// <param name="strips">1 to <see cref="MaxStrips"/>.</param>
     public static void Multiply(int rows, int strips, TileOperands* operands) =>
-        (Fma.IsSupported && !Vector512.IsHardwareAccelerated && !operands->IsNarrow ? Avx2Tiles[rows - 1]
+        (Fma.IsSupported && !Vector512.IsHardwareAccelerated ? (operands->IsNarrow ? NarrowAvx2Tiles : Avx2Tiles)[rows - 1]
             : (operands->IsNarrow ? NarrowTiles : Tiles)[(rows - 1) * 3 + strips - 1])(operands);
 
     // Rows and strips are constants to the compiler, which drops what a smaller tile does not have.
@@ -75,48 +78,21 @@ internal static unsafe partial class RegisterTile
         where TRows : struct, ICount
         where TStrips : struct, ICount
     {
-        Sums c0 = default, c1 = default, c2 = default, c3 = default, c4 = default, c5 = default, c6 = default, c7 = default;
-        uint* b = o->B, ahead = o->Ahead;
-        float* a0 = o->A, a1 = a0 + o->ARow, a2 = a1 + o->ARow, a3 = a2 + o->ARow, a4 = a3 + o->ARow, a5 = a4 + o->ARow, a6 = a5 + o->ARow,
-            a7 = a6 + o->ARow;
-        long step = o->ADepth, aheadStep = o->AheadStep, at = 0;
-        for (var i = o->Depth; i > 0; i--, at += step, b += PackedMatrix.PanelColumns, ahead += aheadStep)
+        var tile = new Tile<TRows, TStrips>(o);
+        uint* b = o->B, end = b + (long)o->Depth * Width;
+        for (long at = 0, step = o->ADepth; b < end;)
         {
-            var x = Vector512.LoadAligned(b).AsSingle();
-            var y = TStrips.Value > 1 ? Vector512.LoadAligned(b + Strip).AsSingle() : default;
-            var z = TStrips.Value > 2 ? Vector512.LoadAligned(b + 2 * Strip).AsSingle() : default;
-            Simd.Prefetch(ahead);
-            c0.Add<TStrips>(a0[at], x, y, z);
-            if (TRows.Value > 1)
-                c1.Add<TStrips>(a1[at], x, y, z);
-            if (TRows.Value > 2)
-                c2.Add<TStrips>(a2[at], x, y, z);
-            if (TRows.Value > 3)
-                c3.Add<TStrips>(a3[at], x, y, z);
-            if (TRows.Value > 4)
-                c4.Add<TStrips>(a4[at], x, y, z);
-            if (TRows.Value > 5)
-                c5.Add<TStrips>(a5[at], x, y, z);
-            if (TRows.Value > 6)
-                c6.Add<TStrips>(a6[at], x, y, z);
-            if (TRows.Value > 7)
-                c7.Add<TStrips>(a7[at], x, y, z);
+            o->Ahead.Next();
+            var stop = b + Chunk * Width < end ? b + Chunk * Width : end;
+            do
+            {
+                var (x, y, z) = Load<TStrips>(b);
+                tile.Add(at, x.AsSingle(), y.AsSingle(), z.AsSingle());
+                at += step;
+            }
+            while ((b += Width) < stop);
         }
-        c0.Store<TStrips>(o, 0);
-        if (TRows.Value > 1)
-            c1.Store<TStrips>(o, 1);
-        if (TRows.Value > 2)
-            c2.Store<TStrips>(o, 2);
-        if (TRows.Value > 3)
-            c3.Store<TStrips>(o, 3);
-        if (TRows.Value > 4)
-            c4.Store<TStrips>(o, 4);
-        if (TRows.Value > 5)
-            c5.Store<TStrips>(o, 5);
-        if (TRows.Value > 6)
-            c6.Store<TStrips>(o, 6);
-        if (TRows.Value > 7)
-            c7.Store<TStrips>(o, 7);
+        tile.Store(o);
     }
 
     // The same from bfloat16, two to a word: the earlier is widened by a shift, the later by a mask.
@@ -125,69 +101,97 @@ internal static unsafe partial class RegisterTile
         where TRows : struct, ICount
         where TStrips : struct, ICount
     {
-        Sums c0 = default, c1 = default, c2 = default, c3 = default, c4 = default, c5 = default, c6 = default, c7 = default;
-        uint* b = o->B, ahead = o->Ahead;
-        float* a0 = o->A, a1 = a0 + o->ARow, a2 = a1 + o->ARow, a3 = a2 + o->ARow, a4 = a3 + o->ARow, a5 = a4 + o->ARow, a6 = a5 + o->ARow,
-            a7 = a6 + o->ARow;
-        long step = o->ADepth, aheadStep = o->AheadStep, at = 0;
-        for (var i = o->Depth; i > 0; i -= 2, b += PackedMatrix.PanelColumns, ahead += aheadStep)
+        var tile = new Tile<TRows, TStrips>(o);
+        uint* b = o->B, end = b + (long)(o->Depth / 2) * Width;
+        long at = 0, step = o->ADepth;
+        while (b < end)
         {
-            var x = Vector512.LoadAligned(b);
-            var y = TStrips.Value > 1 ? Vector512.LoadAligned(b + Strip) : default;
-            var z = TStrips.Value > 2 ? Vector512.LoadAligned(b + 2 * Strip) : default;
-            Simd.Prefetch(ahead);
-            var (x0, y0, z0) = ((x << 16).AsSingle(), (y << 16).AsSingle(), (z << 16).AsSingle());
-            c0.Add<TStrips>(a0[at], x0, y0, z0);
-            if (TRows.Value > 1)
-                c1.Add<TStrips>(a1[at], x0, y0, z0);
-            if (TRows.Value > 2)
-                c2.Add<TStrips>(a2[at], x0, y0, z0);
-            if (TRows.Value > 3)
-                c3.Add<TStrips>(a3[at], x0, y0, z0);
-            if (TRows.Value > 4)
-                c4.Add<TStrips>(a4[at], x0, y0, z0);
-            if (TRows.Value > 5)
-                c5.Add<TStrips>(a5[at], x0, y0, z0);
-            if (TRows.Value > 6)
-                c6.Add<TStrips>(a6[at], x0, y0, z0);
-            if (TRows.Value > 7)
-                c7.Add<TStrips>(a7[at], x0, y0, z0);
-            at += step;
-            if (i == 1)
-                break; // an odd depth
-            var (x1, y1, z1) = ((x & Upper).AsSingle(), (y & Upper).AsSingle(), (z & Upper).AsSingle());
-            c0.Add<TStrips>(a0[at], x1, y1, z1);
-            if (TRows.Value > 1)
-                c1.Add<TStrips>(a1[at], x1, y1, z1);
-            if (TRows.Value > 2)
-                c2.Add<TStrips>(a2[at], x1, y1, z1);
-            if (TRows.Value > 3)
-                c3.Add<TStrips>(a3[at], x1, y1, z1);
-            if (TRows.Value > 4)
-                c4.Add<TStrips>(a4[at], x1, y1, z1);
-            if (TRows.Value > 5)
-                c5.Add<TStrips>(a5[at], x1, y1, z1);
-            if (TRows.Value > 6)
-                c6.Add<TStrips>(a6[at], x1, y1, z1);
-            if (TRows.Value > 7)
-                c7.Add<TStrips>(a7[at], x1, y1, z1);
-            at += step;
+            o->Ahead.Next();
+            var stop = b + Chunk / 2 * Width < end ? b + Chunk / 2 * Width : end;
+            do
+            {
+                var (x, y, z) = Load<TStrips>(b);
+                tile.Add(at, (x << 16).AsSingle(), (y << 16).AsSingle(), (z << 16).AsSingle());
+                at += step;
+                tile.Add(at, (x & Upper).AsSingle(), (y & Upper).AsSingle(), (z & Upper).AsSingle());
+                at += step;
+            }
+            while ((b += Width) < stop);
         }
-        c0.Store<TStrips>(o, 0);
-        if (TRows.Value > 1)
-            c1.Store<TStrips>(o, 1);
-        if (TRows.Value > 2)
-            c2.Store<TStrips>(o, 2);
-        if (TRows.Value > 3)
-            c3.Store<TStrips>(o, 3);
-        if (TRows.Value > 4)
-            c4.Store<TStrips>(o, 4);
-        if (TRows.Value > 5)
-            c5.Store<TStrips>(o, 5);
-        if (TRows.Value > 6)
-            c6.Store<TStrips>(o, 6);
-        if (TRows.Value > 7)
-            c7.Store<TStrips>(o, 7);
+        if (o->Depth % 2 == 1)
+        {
+            var (x, y, z) = Load<TStrips>(b);
+            tile.Add(at, (x << 16).AsSingle(), (y << 16).AsSingle(), (z << 16).AsSingle());
+        }
+        tile.Store(o);
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static (Vector512<uint>, Vector512<uint>, Vector512<uint>) Load<TStrips>(uint* b)
+        where TStrips : struct, ICount =>
+        (Vector512.LoadAligned(b), TStrips.Value > 1 ? Vector512.LoadAligned(b + Strip) : default,
+            TStrips.Value > 2 ? Vector512.LoadAligned(b + 2 * Strip) : default);
+
+    /// <summary>The rows of a and their sums, all in registers.</summary>
+    private struct Tile<TRows, TStrips>
+        where TRows : struct, ICount
+        where TStrips : struct, ICount
+    {
+        private readonly float* _a0, _a1, _a2, _a3, _a4, _a5, _a6, _a7;
+        private Sums _c0, _c1, _c2, _c3, _c4, _c5, _c6, _c7;
+
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
+        public Tile(TileOperands* o)
+        {
+            _a0 = o->A;
+            _a1 = _a0 + o->ARow;
+            _a2 = _a1 + o->ARow;
+            _a3 = _a2 + o->ARow;
+            _a4 = _a3 + o->ARow;
+            _a5 = _a4 + o->ARow;
+            _a6 = _a5 + o->ARow;
+            _a7 = _a6 + o->ARow;
+        }
+
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
+        public void Add(long at, Vector512<float> x, Vector512<float> y, Vector512<float> z)
+        {
+            _c0.Add<TStrips>(_a0[at], x, y, z);
+            if (TRows.Value > 1)
+                _c1.Add<TStrips>(_a1[at], x, y, z);
+            if (TRows.Value > 2)
+                _c2.Add<TStrips>(_a2[at], x, y, z);
+            if (TRows.Value > 3)
+                _c3.Add<TStrips>(_a3[at], x, y, z);
+            if (TRows.Value > 4)
+                _c4.Add<TStrips>(_a4[at], x, y, z);
+            if (TRows.Value > 5)
+                _c5.Add<TStrips>(_a5[at], x, y, z);
+            if (TRows.Value > 6)
+                _c6.Add<TStrips>(_a6[at], x, y, z);
+            if (TRows.Value > 7)
+                _c7.Add<TStrips>(_a7[at], x, y, z);
+        }
+
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
+        public readonly void Store(TileOperands* o)
+        {
+            _c0.Store<TStrips>(o, 0);
+            if (TRows.Value > 1)
+                _c1.Store<TStrips>(o, 1);
+            if (TRows.Value > 2)
+                _c2.Store<TStrips>(o, 2);
+            if (TRows.Value > 3)
+                _c3.Store<TStrips>(o, 3);
+            if (TRows.Value > 4)
+                _c4.Store<TStrips>(o, 4);
+            if (TRows.Value > 5)
+                _c5.Store<TStrips>(o, 5);
+            if (TRows.Value > 6)
+                _c6.Store<TStrips>(o, 6);
+            if (TRows.Value > 7)
+                _c7.Store<TStrips>(o, 7);
+        }
     }
 
     /// <summary>The sums of one row, in registers.</summary>
@@ -212,17 +216,28 @@ internal static unsafe partial class RegisterTile
             where TStrips : struct, ICount
         {
             var scale = Vector512.Create(o->Scale);
-            float* c = o->C + row * o->CRow, add = o->Add == null ? null : o->Add + row * o->AddRow;
-            Put(_x, scale, add, c, 0);
-            if (TStrips.Value > 1)
-                Put(_y, scale, add, c, Strip);
-            if (TStrips.Value > 2)
-                Put(_z, scale, add, c, 2 * Strip);
+            float* c = o->C + row * o->CRow, add = o->Add;
+            if (add == null)
+            {
+                Put<TStrips>(c, _x * scale, _y * scale, _z * scale);
+                return;
+            }
+            add += row * o->AddRow;
+            Put<TStrips>(c, Vector512.FusedMultiplyAdd(_x, scale, Vector512.Load(add)),
+                TStrips.Value > 1 ? Vector512.FusedMultiplyAdd(_y, scale, Vector512.Load(add + Strip)) : default,
+                TStrips.Value > 2 ? Vector512.FusedMultiplyAdd(_z, scale, Vector512.Load(add + 2 * Strip)) : default);
         }
 
         [MethodImpl(MethodImplOptions.AggressiveInlining)]
-        private static void Put(Vector512<float> sum, Vector512<float> scale, float* add, float* c, int column) =>
-            (add == null ? sum * scale : Vector512.FusedMultiplyAdd(sum, scale, Vector512.Load(add + column))).Store(c + column);
+        private static void Put<TStrips>(float* c, Vector512<float> x, Vector512<float> y, Vector512<float> z)
+            where TStrips : struct, ICount
+        {
+            x.Store(c);
+            if (TStrips.Value > 1)
+                y.Store(c + Strip);
+            if (TStrips.Value > 2)
+                z.Store(c + 2 * Strip);
+        }
     }
 
     /// <summary>A number that is a constant to the compiler.</summary>

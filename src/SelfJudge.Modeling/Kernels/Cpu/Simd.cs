@@ -175,52 +175,36 @@ internal static unsafe class Simd
         Transpose8((byte*)source, sourceStride * sizeof(float), target, targetStride);
 
     /// <summary>The same for any elements of 32 bits, between rows that begin so many bytes apart.</summary>
-    public static void Transpose8(byte* source, long bytes, float* target, long targetStride) => Transpose8(
-        Load8(source), Load8(source + bytes), Load8(source + 2 * bytes), Load8(source + 3 * bytes),
-        Load8(source + 4 * bytes), Load8(source + 5 * bytes), Load8(source + 6 * bytes), Load8(source + 7 * bytes),
-        target, targetStride);
-
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private static Vector256<float> Load8(byte* source) => Vector256.Load((float*)source);
+    public static void Transpose8(byte* source, long bytes, float* target, long targetStride)
+    {
+        TransposeFourColumns(source, bytes, target, targetStride);
+        TransposeFourColumns(source + 4 * sizeof(float), bytes, target + 4 * targetStride, targetStride);
+    }
 
-    // Pairs, then fours, then eights change places.
+    // Rows i and i + 4 are loaded into one vector. Then neighbours change places, and then pairs.
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private static void Transpose8(Vector256<float> r0, Vector256<float> r1, Vector256<float> r2, Vector256<float> r3, Vector256<float> r4,
-        Vector256<float> r5, Vector256<float> r6, Vector256<float> r7, float* target, long stride)
+    private static void TransposeFourColumns(byte* source, long bytes, float* target, long stride)
     {
         if (!Avx.IsSupported)
         {
-            Scatter(r0, target, stride);
-            Scatter(r1, target + 1, stride);
-            Scatter(r2, target + 2, stride);
-            Scatter(r3, target + 3, stride);
-            Scatter(r4, target + 4, stride);
-            Scatter(r5, target + 5, stride);
-            Scatter(r6, target + 6, stride);
-            Scatter(r7, target + 7, stride);
+            for (var i = 0; i < Width; i++)
+                for (var j = 0; j < 4; j++)
+                    ((uint*)target)[j * stride + i] = ((uint*)(source + i * bytes))[j];
             return;
         }
+        Vector256<float> r0 = Halves(source, 4 * bytes), r1 = Halves(source + bytes, 4 * bytes);
+        Vector256<float> r2 = Halves(source + 2 * bytes, 4 * bytes), r3 = Halves(source + 3 * bytes, 4 * bytes);
         Vector256<float> a0 = Avx.UnpackLow(r0, r1), a1 = Avx.UnpackHigh(r0, r1), a2 = Avx.UnpackLow(r2, r3), a3 = Avx.UnpackHigh(r2, r3);
-        Vector256<float> a4 = Avx.UnpackLow(r4, r5), a5 = Avx.UnpackHigh(r4, r5), a6 = Avx.UnpackLow(r6, r7), a7 = Avx.UnpackHigh(r6, r7);
-        Vector256<float> b0 = Avx.Shuffle(a0, a2, 0x44), b1 = Avx.Shuffle(a0, a2, 0xEE), b2 = Avx.Shuffle(a1, a3, 0x44),
-            b3 = Avx.Shuffle(a1, a3, 0xEE);
-        Vector256<float> b4 = Avx.Shuffle(a4, a6, 0x44), b5 = Avx.Shuffle(a4, a6, 0xEE), b6 = Avx.Shuffle(a5, a7, 0x44),
-            b7 = Avx.Shuffle(a5, a7, 0xEE);
-        Avx.Permute2x128(b0, b4, 0x20).Store(target);
-        Avx.Permute2x128(b1, b5, 0x20).Store(target + stride);
-        Avx.Permute2x128(b2, b6, 0x20).Store(target + 2 * stride);
-        Avx.Permute2x128(b3, b7, 0x20).Store(target + 3 * stride);
-        Avx.Permute2x128(b0, b4, 0x31).Store(target + 4 * stride);
-        Avx.Permute2x128(b1, b5, 0x31).Store(target + 5 * stride);
-        Avx.Permute2x128(b2, b6, 0x31).Store(target + 6 * stride);
-        Avx.Permute2x128(b3, b7, 0x31).Store(target + 7 * stride);
+        Avx.Shuffle(a0, a2, 0x44).Store(target);
+        Avx.Shuffle(a0, a2, 0xEE).Store(target + stride);
+        Avx.Shuffle(a1, a3, 0x44).Store(target + 2 * stride);
+        Avx.Shuffle(a1, a3, 0xEE).Store(target + 3 * stride);
     }
 
-    private static void Scatter(Vector256<float> row, float* target, long stride)
-    {
-        for (var j = 0; j < Width; j++)
-            target[j * stride] = row[j];
-    }
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static Vector256<float> Halves(byte* lower, long bytesToUpper) =>
+        Vector256.Create(Vector128.Load((float*)lower), Vector128.Load((float*)(lower + bytesToUpper)));
 
     /// <summary>Asks for the cache line of an address, on processors that can be asked. It need not be readable.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]

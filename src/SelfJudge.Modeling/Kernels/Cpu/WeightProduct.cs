@@ -37,7 +37,7 @@ internal readonly record struct WeightProduct(MatrixView X, WeightMatrix Matrix,
     {
         if (Matrix.Quantized is QuantizedWeights quantized)
             MatrixProduct.Multiply(X, quantized.Parts[part], Y, Add, panels);
-        else if (Rounds && Matrix.Prepared is PackedMatrix { IsNarrow: true } narrow)
+        else if (Rounds && Matrix.Prepared is PackedMatrix { IsOfFloat32: false } narrow)
             RoundedProduct.Multiply(X, narrow, Y, Add, panels);
         else
             MatrixProduct.Multiply(X, (PackedMatrix)Matrix.Prepared!, Y, 1f, Add, panels);
