@@ -16,6 +16,7 @@ public sealed class BatchPass
     private readonly bool _checkpointing;
     private Tape? _tape;
     private Tensor? _hidden;
+    private UnitGradients? _units;
 
     /// <param name="gradient">Where gradients are added; null where the batch is only read.</param>
     internal BatchPass(DecoderModel policy, DecoderModel? reference, GradientBuffer? gradient, bool checkpointing) =>
@@ -26,6 +27,9 @@ public sealed class BatchPass
 
     /// <summary>Divides the logits of policy and reference in all log-probabilities of this pass.</summary>
     public double Temperature { get; set; } = 1;
+
+    /// <summary>As <see cref="OptimizerOptions.RecomputeLogits"/>.</summary>
+    internal bool RecomputesLogits { get; init; }
 
     // [T, D] of the policy.
     private Tensor Hidden => _hidden ?? throw new InvalidOperationException("the policy has not read the batch yet");
@@ -45,14 +49,18 @@ public sealed class BatchPass
     {
         _tape = _gradient is null ? null : new Tape(batch, _checkpointing);
         _hidden = _policy.Hidden(batch, _tape);
+        _units = null;
     }
 
-    /// <summary>log π(targets[i]) at row rows[i], in nats. The logits are not kept: <see cref="Backward"/> makes them again.</summary>
+    /// <summary>log π(targets[i]) at row rows[i], in nats. The logits are not kept.</summary>
     /// <exception cref="ArgumentException">There is not one target for each row.</exception>
     public float[] LogProbs(int[] rows, int[] targets)
     {
         CheckLength(rows, targets, nameof(targets));
-        return TokenLogProbs.Forward(_policy, Tempered(Hidden), rows, targets);
+        if (_gradient is not { Base: null } || RecomputesLogits)
+            return TokenLogProbs.Forward(_policy, Tempered(Hidden), rows, targets);
+        _units = new UnitGradients(_policy, Tempered(Hidden), rows, targets, Temperature);
+        return [.. _units.LogProbs];
     }
 
     /// <summary>The scalar head's reading at each row.</summary>
@@ -67,7 +75,8 @@ public sealed class BatchPass
         CheckLength(rows, targets, nameof(targets));
         CheckLength(rows, byLogProb, nameof(byLogProb));
         CheckLength(rows, byScalar ?? byLogProb, nameof(byScalar));
-        var (logProbs, dHidden) = TokenLogProbs.Backward(_policy, Tempered(Hidden), rows, targets, byLogProb, Gradient.Base);
+        var (logProbs, dHidden) = _units?.AreOf(rows, targets, Temperature) == true ? (_units.LogProbs, _units.Times(byLogProb, Hidden))
+            : TokenLogProbs.Backward(_policy, Tempered(Hidden), rows, targets, byLogProb, Gradient.Base);
         dHidden = Tempered(dHidden);
         if (byScalar is not null)
             ScalarReadings.BackwardInto(_policy, Hidden, rows, byScalar, dHidden, Gradient.Score);

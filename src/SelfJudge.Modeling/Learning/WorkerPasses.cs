@@ -45,6 +45,7 @@ internal sealed class WorkerPasses : IDisposable
                 body(batch, new BatchPass(_policy, _reference, gradient, _options.GradientCheckpointing)
                 {
                     SharesPrefixes = _options.SharePrefixes,
+                    RecomputesLogits = _options.RecomputeLogits,
                 });
             }
         });

@@ -16,7 +16,7 @@ internal static class StageSpec
     /// <summary>The training settings of a stage that starts from the model <paramref name="initial"/>.</summary>
     public static TrainingSpec Of(string runId, Recipe recipe, StageRecipe stage, string initial) =>
         new(RunModels.IdOf(runId, stage.Name), initial, stage.HasReference ? initial : null, ToLora(stage.Adapter),
-            Seeds.Derive(recipe.Seed, $"{stage.Name}/adapter"), ToOptions(stage.Optimizer))
+            Seeds.Derive(recipe.Seed, $"{stage.Name}/adapter"), ToOptions(stage.Optimizer, recipe.Revision))
         { Head = HeadOf(stage.Spec), Loss = stage.Loss };
 
     /// <summary>The learning rate of a stage's step, counted from 1. Steps that only gather samples use up none of the schedule.</summary>
@@ -38,9 +38,10 @@ internal static class StageSpec
         _ => ScalarHead.None,
     };
 
-    private static OptimizerOptions ToOptions(OptimizerRecipe o) =>
+    private static OptimizerOptions ToOptions(OptimizerRecipe o, int revision) =>
         new(o.Beta1, o.Beta2, 1e-8, o.WeightDecay, o.ClipNorm, o.MaxTokensPerBatch, o.GradientCheckpointing)
         {
             SharePrefixes = o.SharePrefixes,
+            RecomputeLogits = revision == Revisions.First,
         };
 }
