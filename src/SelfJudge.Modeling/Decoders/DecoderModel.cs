@@ -26,6 +26,9 @@ public sealed class DecoderModel(DecoderWeights weights, LoraAdapter? adapter, I
     /// none.</summary>
     public Tensor? Score => Adapter?.Score ?? Weights.Score;
 
+    /// <summary>Whether it decodes by <see cref="ScriptOfStep"/>.</summary>
+    internal bool DecodesByScript => Kernels.AreForGpu && Layer.HaveScripts(Config);
+
     /// <summary>Bytes of what <see cref="Prepare"/> made.</summary>
     internal long PreparedBytes => Matrices.Sum(m => m.Prepared?.Bytes ?? 0);
 
@@ -64,12 +67,10 @@ public sealed class DecoderModel(DecoderWeights weights, LoraAdapter? adapter, I
         }, null, rows);
     }
 
-    /// <summary>The model's step from tokens to the next logits as a script; null if one of its blocks has none.</summary>
-    internal StepScript? ScriptOfStep()
+    /// <summary>The step from tokens to the next logits as a script, for rows with these adapters instead of the model's own.</summary>
+    internal StepScript ScriptOfStep(IReadOnlyList<LoraAdapter?> adapters)
     {
-        if (!Layer.HaveScripts(Config))
-            return null;
-        var script = new StepScript(Weights, Adapter, layer => _rotary[layer]);
+        var script = new StepScript(Weights, adapters, layer => _rotary[layer]);
         script.End(Weights.Layers.Aggregate(script.Embed(), (x, layer) => layer.Script(script, x)));
         return script;
     }

@@ -17,7 +17,7 @@ internal sealed class SlotCache(DecoderWeights weights) : IDisposable
     /// <summary>Tokens that each slot has room for.</summary>
     public int Capacity { get; private set; }
 
-    private Device Device => weights.Buffer.Flat.device;
+    public Device Device => weights.Buffer.Flat.device;
 
     /// <summary>Gives it another size, and keeps what fits. It goes layer by layer, so that only one layer is ever there twice.</summary>
     public void Resize(int slots, int capacity)

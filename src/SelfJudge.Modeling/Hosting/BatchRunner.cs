@@ -35,7 +35,7 @@ internal sealed class BatchRunner(ModelHostOptions options, HostDevice device, M
     public int HeldTokens => _prefixes?.Cache.Count ?? 0;
 
     /// <summary>What is in generation or waits for room.</summary>
-    public IEnumerable<GenerationJob> Jobs => store.Models.SelectMany(m => m.Lanes).SelectMany(lane => lane.Jobs);
+    public IEnumerable<GenerationJob> Jobs => Enumerable.Range(0, Workers.Count).SelectMany(LanesOf).SelectMany(lane => lane.Jobs);
 
     /// <summary>Divides the samples that begin among the lanes of their model.</summary>
     public void Admit(Admission admission)
@@ -47,13 +47,20 @@ internal sealed class BatchRunner(ModelHostOptions options, HostDevice device, M
                 w.Fail(new UnknownModelException(options.Name, w.Model));
             return;
         }
+        // A cohort stays in its model's own lane: on a GPU, the other rows of a batch change the last bits.
+        if (hosted.Weights.Lane is { } shared && work[0].Cohort is null)
+        {
+            foreach (var w in work)
+                shared.Add(w.Job, hosted.Policy);
+            return;
+        }
         var tokens = work.Select(w => (int)Math.Min(int.MaxValue, (long)w.Job.Request.Prompt.Length * w.Job.Request.Seeds.Count));
         var shares = WorkShares.Balance([.. tokens], Workers.Count);
         // A single request goes to the worker with the least to do.
         var order = Enumerable.Range(0, Workers.Count).OrderBy(i => hosted.Lanes[i].Load).ToArray();
         for (var i = 0; i < shares.Length; i++)
             foreach (var index in shares[i])
-                hosted.Lanes[order[i]].Add(work[index].Job);
+                hosted.Lanes[order[i]].Add(work[index].Job, hosted.Policy);
     }
 
     /// <summary>Advances what generates by a slice of tokens. After a slice of all, small callers get as much time alone.</summary>
@@ -165,6 +172,8 @@ internal sealed class BatchRunner(ModelHostOptions options, HostDevice device, M
     /// <summary>Ends the workers.</summary>
     public void Dispose() => Workers.Dispose();
 
+    private IEnumerable<Lane> LanesOf(int worker) => store.Models.SelectMany(model => model.LanesOf(worker)).Distinct();
+
     private HashSet<string> SmallCallers()
     {
         var loads = Jobs.Select(job => job.Request)
@@ -177,14 +186,12 @@ internal sealed class BatchRunner(ModelHostOptions options, HostDevice device, M
     private long Advance(IReadOnlySet<string>? callers, int spare)
     {
         var (started, sampled) = (time.GetTimestamp(), new long[Workers.Count]);
+        var maxActive = (int)Math.Min((long)options.MaxActiveSequences + spare, int.MaxValue);
         void Work(int worker)
         {
-            foreach (var model in store.Models)
-            {
-                var maxActive = (int)Math.Min((long)options.MaxActiveSequences + spare, model.MaxActiveSequences);
-                sampled[worker] += model.Lanes[worker].Run(callers is null ? _sliceTokens : options.SliceTokens, maxActive, model.Version,
-                    e => Told(e, WorkKind.Sampling, model.Id), callers);
-            }
+            foreach (var lane in LanesOf(worker))
+                sampled[worker] += lane.Run(callers is null ? _sliceTokens : options.SliceTokens, maxActive,
+                    (e, policy) => Told(e, WorkKind.Sampling, policy.Id), callers);
         }
         int[] rows = [.. store.Models.SelectMany(model => model.Lanes).Select(lane => lane.Active > 0 ? lane.Active : lane.Load)];
         if (Workers.Count > 1 && Array.TrueForAll(rows, count => count <= ProductTeam.FewRows))

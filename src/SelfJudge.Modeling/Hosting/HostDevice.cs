@@ -14,7 +14,10 @@ namespace SelfJudge.Modeling.Hosting;
 internal sealed record HostDevice(string Description, Device Torch, ScalarType FrozenType, IKernels Kernels, int Workers)
 {
     /// <summary>Whether it computes with our own kernels for a processor, whatever it rounds.</summary>
-    public bool IsCpu => Kernels is not TorchKernels;
+    public bool IsCpu => !Kernels.AreForGpu;
+
+    /// <summary>Makes a recorder of decoding steps; null if they are not recorded.</summary>
+    public Func<IGraphRecorder>? Graphs { get; init; }
 
     /// <summary>The device that options name, with LibTorch loaded.</summary>
     /// <exception cref="DeviceException">There is no such device, or it cannot compute with the type of weights.</exception>
@@ -32,6 +35,9 @@ internal sealed record HostDevice(string Description, Device Torch, ScalarType F
             Ops.DeviceNamed(device),
             isHalved ? ScalarType.BFloat16 : ScalarType.Float32,
             options.Kernels ?? (rounds ? CpuKernels.Rounding : isCpu ? CpuKernels.Instance : TorchKernels.Instance),
-            isCpu ? options.Workers : 1);
+            isCpu ? options.Workers : 1)
+        {
+            Graphs = options.Graphs ?? (options.UsesCudaGraphs && !isCpu ? CudaGraphs.On(device) : null),
+        };
     }
 }

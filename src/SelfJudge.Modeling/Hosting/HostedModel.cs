@@ -11,6 +11,9 @@ internal sealed class SharedWeights(DecoderWeights weights)
 
     public DecoderWeights Weights { get; } = weights;
 
+    /// <summary>Where all models on these weights generate together; null if they cannot.</summary>
+    public Lane? Lane { get; set; }
+
     public SharedWeights Use()
     {
         _users++;
@@ -19,8 +22,10 @@ internal sealed class SharedWeights(DecoderWeights weights)
 
     public void Release()
     {
-        if (--_users == 0)
-            Weights.Dispose();
+        if (--_users > 0)
+            return;
+        Lane?.Dispose();
+        Weights.Dispose();
     }
 }
 
@@ -32,10 +37,12 @@ internal sealed class HostedModel : IDisposable
     private long _version;
 
     public HostedModel(string id, SharedWeights weights, LoraAdapter? adapter, DecoderModel model, PromptEncoder encoder, int workers,
-        int maxForwardTokens, CacheBudget budget)
+        Func<DecoderModel, Lane> newLane)
     {
         (Id, _weights, _adapter, Model, Encoder) = (id, weights.Use(), adapter, model, encoder);
-        Lanes = [.. Enumerable.Range(0, workers).Select(_ => new Lane(model, maxForwardTokens, budget))];
+        Lanes = [.. Enumerable.Range(0, workers).Select(_ => newLane(model))];
+        if (model.DecodesByScript && workers == 1)
+            weights.Lane ??= newLane(new DecoderModel(weights.Weights, null, model.Kernels));
     }
 
     public string Id { get; }
@@ -61,7 +68,13 @@ internal sealed class HostedModel : IDisposable
     /// <summary>One for each worker.</summary>
     public Lane[] Lanes { get; }
 
-    public bool IsGenerating => Lanes.Any(l => !l.IsEmpty);
+    public bool IsGenerating => Lanes.Any(l => !l.IsEmpty) || _weights.Lane?.Holds(Model) == true;
+
+    /// <summary>What its jobs sample from now.</summary>
+    public JobPolicy Policy => new(Model, Id, Version, MaxActiveSequences);
+
+    /// <summary>The lanes in which one worker generates with it.</summary>
+    public IEnumerable<Lane> LanesOf(int worker) => _weights.Lane is { } shared ? [Lanes[worker], shared] : [Lanes[worker]];
 
     /// <summary>Read from any thread.</summary>
     public long Version
@@ -87,6 +100,7 @@ internal sealed class HostedModel : IDisposable
     {
         foreach (var lane in Lanes)
             lane.Dispose();
+        _weights.Lane?.Drop(Model);
         _adapter?.Dispose();
         _weights.Release();
     }

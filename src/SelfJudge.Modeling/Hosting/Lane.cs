@@ -1,14 +1,16 @@
 using SelfJudge.Modeling.Decoders;
 using SelfJudge.Modeling.Kernels;
 using SelfJudge.Modeling.Sampling;
+using SelfJudge.Modeling.Tensors;
 
 namespace SelfJudge.Modeling.Hosting;
 
 /// <summary>
 /// What one worker generates with one model: sequences in generation, and jobs that wait for room. A sample begins only when there is
-/// memory for its longest possible answer, so no sequence is ever put back.
+/// memory for its longest possible answer, so no sequence is ever put back. If the model decodes by a script, a job may be of
+/// any adapter on its weights.
 /// </summary>
-internal sealed class Lane(DecoderModel model, int maxForwardTokens, CacheBudget budget) : IDisposable
+internal sealed class Lane(DecoderModel model, int maxForwardTokens, CacheBudget budget, Func<IGraphRecorder>? graphs = null) : IDisposable
 {
     private readonly List<GenerationJob> _running = [];
     private Queue<GenerationJob> _waiting = new();
@@ -32,14 +34,22 @@ internal sealed class Lane(DecoderModel model, int maxForwardTokens, CacheBudget
 
     private long BlockBytes => _engine!.Decoder.BlockBytes;
 
-    public void Add(GenerationJob job) => _waiting.Enqueue(job);
+    /// <param name="policy">Null is the lane's model.</param>
+    public void Add(GenerationJob job, JobPolicy? policy = null)
+    {
+        job.Policy = policy ?? new(model);
+        _waiting.Enqueue(job);
+    }
+
+    /// <summary>Whether a job of this model is in generation or in waiting.</summary>
+    public bool Holds(DecoderModel policy) => _waiting.Concat(_engine?.Jobs ?? []).Any(job => job.Policy.Model == policy);
 
     /// <summary>
     /// Takes in what there is room for, then extends everything by up to <paramref name="tokens"/> tokens. A failure fails the
     /// lane's jobs, as it is <paramref name="told"/>, not the host. Returns the number of tokens sampled.
     /// </summary>
     /// <param name="callers">Whose jobs alone advance, ahead of those that wait; null is everybody's.</param>
-    public long Run(int tokens, int maxActive, long policyVersion, Func<Exception, Exception> told, IReadOnlySet<string>? callers = null)
+    public long Run(int tokens, int maxActive, Func<Exception, JobPolicy, Exception> told, IReadOnlySet<string>? callers = null)
     {
         if (IsEmpty)
             return 0;
@@ -47,11 +57,11 @@ internal sealed class Lane(DecoderModel model, int maxForwardTokens, CacheBudget
             _waiting = new(_waiting.OrderBy(job => !callers.Contains(job.Request.Caller)));
         try
         {
-            _engine ??= new GenerationEngine(model, maxForwardTokens);
+            _engine ??= new GenerationEngine(model, maxForwardTokens) { Graphs = graphs };
             var before = _engine.SampledTokens;
             for (var i = 0; i < tokens && !IsEmpty; i += _engine.Step(callers, tokens - i))
             {
-                Admit(maxActive, policyVersion, callers);
+                Admit(maxActive, callers);
                 // Only a sequence whose limit is beyond all memory gets there, and it runs alone.
                 if (_engine.Active == 1 && _engine.Longest > TokensIn(_claimed))
                     _running.Last(j => !j.Result.IsCompleted).Fail(TooLong("a prompt and its unfinished answer", _engine.Longest));
@@ -66,7 +76,9 @@ internal sealed class Lane(DecoderModel model, int maxForwardTokens, CacheBudget
         catch (Exception e)
 #pragma warning restore CA1031
         {
-            Fail(told(e));
+            foreach (var job in Jobs)
+                job.Fail(told(e, job.Policy));
+            Fail(e);
             return 0;
         }
     }
@@ -82,14 +94,30 @@ internal sealed class Lane(DecoderModel model, int maxForwardTokens, CacheBudget
         Release(keepsCache: false);
     }
 
-    public void Dispose() => Fail(new ObjectDisposedException(nameof(ModelHost), "the model host is stopping"));
+    /// <summary>Fails the jobs of one model, which is about to be freed. The others go on.</summary>
+    public void Drop(DecoderModel policy)
+    {
+        foreach (var job in Jobs.Where(job => job.Policy.Model == policy))
+            job.Fail(Stopping());
+        if (_waiting.TryPeek(out var first) && first.Policy.Model == policy)
+            _begun = 0;
+        _waiting = new(_waiting.Where(job => job.Policy.Model != policy));
+        _running.RemoveAll(job => job.Policy.Model == policy);
+        _engine?.RemoveAbandoned();
+        if (Active == 0)
+            Release(keepsCache: false);
+    }
 
-    private void Admit(int maxActive, long policyVersion, IReadOnlySet<string>? callers)
+    public void Dispose() => Fail(Stopping());
+
+    private static ObjectDisposedException Stopping() => new(nameof(ModelHost), "the model host is stopping");
+
+    private void Admit(int maxActive, IReadOnlySet<string>? callers)
     {
         var admitted = new List<(GenerationJob Job, Range Samples)>();
         var (active, need) = (_engine!.Active, _engine.Decoder.Need);
         // Sequences under way on a GPU wait for one batch of prompts at most.
-        var prefill = active > 0 && model.Kernels is TorchKernels ? maxForwardTokens : long.MaxValue;
+        var prefill = active > 0 && model.Kernels.AreForGpu ? maxForwardTokens : long.MaxValue;
         for (; _waiting.TryPeek(out var job) && callers?.Contains(job.Request.Caller) != false; _waiting.Dequeue(), _begun = 0)
         {
             var (prompt, left) = (job.Request.Prompt.Length, job.Request.Seeds.Count - _begun);
@@ -102,7 +130,7 @@ internal sealed class Lane(DecoderModel model, int maxForwardTokens, CacheBudget
             }
             var blocks = KvCache.BlocksOf(model.Config, prompt, job.Request.Options.MaxNewTokens);
             var count = (int)Math.Clamp(need.Room(blocks, budget.Share / BlockBytes), 0, left);
-            if (active > 0 && (count < left || active + left > maxActive || prefill <= 0))
+            if (active > 0 && (count < left || active + left > Math.Min(maxActive, job.Policy.MaxActive) || prefill <= 0))
                 break;
             // The samples of a prompt that never fit together are made in turns.
             count = Math.Max(1, count);
@@ -117,7 +145,7 @@ internal sealed class Lane(DecoderModel model, int maxForwardTokens, CacheBudget
         if (admitted.Count == 0)
             return;
         _engine.Decoder.ExpectedBlocks = _claimed / BlockBytes;
-        _engine.AdmitSamples(admitted, policyVersion);
+        _engine.AdmitSamples(admitted);
     }
 
     private bool TryClaim(long blocks)

@@ -62,6 +62,12 @@ public sealed record ModelHostOptions
     /// <summary>Other kernels than the device's own, to have a GPU's code run on a processor.</summary>
     internal IKernels? Kernels { get; init; }
 
+    /// <summary>Whether a GPU replays decoding steps from CUDA graphs. It is experimental, and on if SELFJUDGE_CUDA_GRAPHS is 1.</summary>
+    internal bool UsesCudaGraphs { get; init; } = Environment.GetEnvironmentVariable(CudaGraphs.Variable) == "1";
+
+    /// <summary>Another recorder than CUDA's, to have the code around it run on a processor.</summary>
+    internal Func<IGraphRecorder>? Graphs { get; init; }
+
     /// <summary>Workers among which a batch is divided on a CPU: its cores. A GPU has one.</summary>
     public int Workers { get; init; } = Environment.ProcessorCount;
 

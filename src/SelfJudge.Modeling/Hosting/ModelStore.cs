@@ -235,7 +235,8 @@ internal sealed class ModelStore(ModelHostOptions options, HostDevice device, Ti
         var config = weights.Weights.Config;
         var model = new DecoderModel(weights.Weights, adapter, device.Kernels);
         var encoder = new PromptEncoder(tokenizer, dialogue, config.MaxPositionEmbeddings);
-        return new HostedModel(id, weights, adapter, model, encoder, device.Workers, options.MaxForwardTokens, _cacheBudget)
+        return new HostedModel(id, weights, adapter, model, encoder, device.Workers,
+            decoder => new Lane(decoder, options.MaxForwardTokens, _cacheBudget, device.Graphs))
         {
             HasValueHead = head == ScalarHead.Value,
         };

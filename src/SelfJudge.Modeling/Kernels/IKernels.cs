@@ -30,6 +30,9 @@ public readonly record struct HeadLayout(int Heads, int KeyValueHeads, int HeadD
 /// </summary>
 public interface IKernels
 {
+    /// <summary>Whether they are written for a GPU: every call is costly, and large batches are cheap.</summary>
+    bool AreForGpu => false;
+
     /// <summary>The type of the activations of a model whose base weights are of this type.</summary>
     ScalarType ActivationType(ScalarType weights) => ScalarType.Float32;
 

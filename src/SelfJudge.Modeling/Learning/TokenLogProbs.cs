@@ -1,5 +1,4 @@
 using SelfJudge.Modeling.Decoders;
-using SelfJudge.Modeling.Kernels;
 using SelfJudge.Modeling.Tensors;
 using static TorchSharp.torch;
 
@@ -73,5 +72,5 @@ public static class TokenLogProbs
     }
 
     private static int BlockRows(DecoderModel model) =>
-        (int)Math.Max(1, (model.Kernels is TorchKernels ? GpuBlockElements : BlockElements) / model.Config.VocabSize);
+        (int)Math.Max(1, (model.Kernels.AreForGpu ? GpuBlockElements : BlockElements) / model.Config.VocabSize);
 }

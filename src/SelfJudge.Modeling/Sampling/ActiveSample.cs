@@ -5,7 +5,7 @@ using SelfJudge.Preferences.Sampling;
 namespace SelfJudge.Modeling.Sampling;
 
 /// <summary>A sample in generation. Token n is drawn with the n-th number of its seed, whoever else is in the batch.</summary>
-internal sealed class ActiveSample(GenerationJob job, int index, DecoderConfig config, long policyVersion)
+internal sealed class ActiveSample(GenerationJob job, int index, DecoderConfig config)
 {
     private readonly ulong _seed = job.Request.Seeds[index];
     private readonly List<int> _ids = [];
@@ -13,6 +13,7 @@ internal sealed class ActiveSample(GenerationJob job, int index, DecoderConfig c
 
     public GenerationJob Job => job;
     public SamplePrompt Request => job.Request;
+    public DecoderModel Model => job.Policy.Model;
 
     /// <summary>Where its decoder has its keys and values.</summary>
     public int Slot { get; set; }
@@ -48,6 +49,6 @@ internal sealed class ActiveSample(GenerationJob job, int index, DecoderConfig c
         if (finish is not { } reason)
             return;
         IsDone = true;
-        job.Finish(index, new SampledSequence([.. _ids], [.. _logProbs], reason, _seed, policyVersion));
+        job.Finish(index, new SampledSequence([.. _ids], [.. _logProbs], reason, _seed, job.Policy.Version));
     }
 }

@@ -1,5 +1,4 @@
 using SelfJudge.Modeling.Decoders;
-using SelfJudge.Modeling.Kernels;
 using SelfJudge.Modeling.Learning;
 using SelfJudge.Modeling.Tensors;
 using SelfJudge.Modeling.Workers;
@@ -25,31 +24,42 @@ public sealed class GenerationEngine(DecoderModel model, int maxPrefillTokens) :
     /// <summary>Tokens sampled since the engine was made.</summary>
     public long SampledTokens { get; private set; }
 
-    internal IBatchDecoder Decoder { get; } =
-        model.Kernels is TorchKernels && model.ScriptOfStep() is { } step ? new ScriptedDecoder(model, step) : new PagedDecoder(model);
+    /// <summary>What records a GPU's steps; null if nothing does.</summary>
+    internal Func<IGraphRecorder>? Graphs { get; init; }
+
+    internal IBatchDecoder Decoder => field ??= model.DecodesByScript ? new ScriptedDecoder(model, Graphs) : new PagedDecoder(model);
+
+    /// <summary>The job of each sequence that is being generated.</summary>
+    internal IEnumerable<GenerationJob> Jobs => _samples.Select(sample => sample.Job);
 
     /// <summary>Tokens that the cache holds of the longest sequence after the next step.</summary>
     internal int Longest => _samples.Max(sample => sample.Length);
 
     /// <summary>Takes jobs in and draws the first token of every sample.</summary>
-    public void Admit(IReadOnlyList<GenerationJob> jobs, long policyVersion) =>
-        AdmitSamples([.. jobs.Select(job => (job, Range.All))], policyVersion);
+    public void Admit(IReadOnlyList<GenerationJob> jobs, long policyVersion)
+    {
+        foreach (var job in jobs)
+            job.Policy = new(model, Version: policyVersion);
+        AdmitSamples([.. jobs.Select(job => (job, Range.All))]);
+    }
 
     /// <summary>Extends every sequence by one token; drops those that nobody waits for.</summary>
     public void Step() => Step(null, 1);
 
     public void Dispose() => Decoder.Dispose();
 
-    /// <summary>As <see cref="Admit"/>, for some of the samples of each job.</summary>
-    internal void AdmitSamples(IReadOnlyList<(GenerationJob Job, Range Samples)> jobs, long policyVersion)
+    /// <summary>As <see cref="Admit"/>, for some of the samples of each job. If the model decodes by a script, their policies may
+    /// be any adapters on its weights.</summary>
+    internal void AdmitSamples(IReadOnlyList<(GenerationJob Job, Range Samples)> jobs)
     {
         if (jobs.Count == 0)
             return;
         ActiveSample[][] all = [.. jobs.Select(job => Enumerable.Range(0, job.Job.Request.Seeds.Count).Take(job.Samples)
-            .Select(index => new ActiveSample(job.Job, index, model.Config, policyVersion)).ToArray())];
+            .Select(index => new ActiveSample(job.Job, index, model.Config)).ToArray())];
         Decoder.Seat(all);
         _samples.AddRange(all.SelectMany(samples => samples));
-        foreach (var chunk in WorkShares.Batches([.. Enumerable.Range(0, all.Length)], i => all[i][0].Length, maxPrefillTokens))
+        foreach (var chunk in Enumerable.Range(0, all.Length).GroupBy(i => all[i][0].Model)
+            .SelectMany(alike => WorkShares.Batches([.. alike], i => all[i][0].Length, maxPrefillTokens)))
         {
             using var scope = Ops.Scope();
             var prompts = Array.ConvertAll(chunk, i => all[i]);
@@ -72,6 +82,18 @@ public sealed class GenerationEngine(DecoderModel model, int maxPrefillTokens) :
         SampledTokens += _samples.Sum(sample => (long)sample.Count) - before;
         RemoveFinished();
         return steps;
+    }
+
+    /// <summary>Drops the sequences that nobody waits for.</summary>
+    internal void RemoveAbandoned()
+    {
+        foreach (var sample in _samples)
+            if (sample.Job.IsAbandoned)
+            {
+                sample.Job.Abandon();
+                sample.IsDone = true;
+            }
+        RemoveFinished();
     }
 
     // The hidden state [prompts, D] of each prompt's last token.
@@ -102,17 +124,6 @@ public sealed class GenerationEngine(DecoderModel model, int maxPrefillTokens) :
                 scored.Add(_sampler.Score(logits.Slice(i * vocabulary, vocabulary), prompt[start + i + 1], alternatives));
         }
         return scored;
-    }
-
-    private void RemoveAbandoned()
-    {
-        foreach (var sample in _samples)
-            if (sample.Job.IsAbandoned)
-            {
-                sample.Job.Abandon();
-                sample.IsDone = true;
-            }
-        RemoveFinished();
     }
 
     private void RemoveFinished()

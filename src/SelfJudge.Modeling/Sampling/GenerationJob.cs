@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using SelfJudge.Modeling.Decoders;
 using SelfJudge.Preferences.Sampling;
 
 namespace SelfJudge.Modeling.Sampling;
@@ -19,6 +20,10 @@ public sealed record SamplePrompt(int[] Prompt, IReadOnlyList<ulong> Seeds, Samp
     public SampleWatcher? Watcher { get; init; }
 }
 
+/// <summary>The model that a job samples from. Its weights do not change before the job has ended.</summary>
+/// <param name="MaxActive">The most sequences that may be in generation once the job has begun.</param>
+internal sealed record JobPolicy(DecoderModel Model, string Id = "", long Version = 0, int MaxActive = int.MaxValue);
+
 /// <summary>The sampling of one prompt: what is asked, and what has come of it.</summary>
 public sealed class GenerationJob(SamplePrompt request, CancellationToken cancellation)
 {
@@ -33,6 +38,9 @@ public sealed class GenerationJob(SamplePrompt request, CancellationToken cancel
 
     /// <summary>The samples in the order of their seeds.</summary>
     public Task<SampledSequence[]> Result => _completion.Task;
+
+    /// <summary>Set by whatever takes the job in.</summary>
+    internal JobPolicy Policy { get => field ?? throw new InvalidOperationException("the job has not been taken in"); set; }
 
     internal ActivityContext Trace { get; } = Activity.Current?.Context ?? default;
 

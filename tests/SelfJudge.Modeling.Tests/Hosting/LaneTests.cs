@@ -52,7 +52,7 @@ public sealed class LaneTests : IDisposable
         long most = 0;
         for (var turn = 0; turn < 10_000; turn++)
         {
-            lanes[turn % 2].Run(3, 512, 0, e => e);
+            lanes[turn % 2].Run(3, 512, (e, _) => e);
             most = Math.Max(most, lanes.Where(l => l.Active > 0).Sum(l => l.CacheBytes));
         }
         Assert.All(jobs, job => Assert.True(job.Result.IsCompleted));

@@ -78,7 +78,7 @@ public sealed class ScriptedDecoderTests : IDisposable
     {
         using var narrow = _weights.Clone(TorchSharp.torch.ScalarType.BFloat16);
         using LoraAdapter adapter = TestModels.Adapter(narrow.Config), updated = TestModels.Adapter(narrow.Config, seed: 4);
-        using var lane = new Lane(TestModels.Model(narrow, adapter, TorchKernels.Instance), 64, new CacheBudget(() => long.MaxValue, 1));
+        using var lane = new Lane(TestModels.Model(narrow, adapter, TorchKernels.Instance), 64, Ample());
         SamplePrompt[] prompts = [Prompt(5, 1, Options[0])];
         var before = await Run(lane, prompts);
         Ops.Floats(updated.Buffer.Flat).CopyTo(Ops.Floats(adapter.Buffer.Flat));
@@ -113,16 +113,98 @@ public sealed class ScriptedDecoderTests : IDisposable
     public void Sequences_under_way_wait_for_one_batch_of_prompts_at_a_time()
     {
         using var weights = TestModels.Weights(TestModels.Config() with { EosTokenIds = [] });
-        using var lane = new Lane(TestModels.Model(weights, kernels: TorchKernels.Instance), 64, new CacheBudget(() => long.MaxValue, 1));
+        using var lane = new Lane(TestModels.Model(weights, kernels: TorchKernels.Instance), 64, Ample());
         int ActiveAfter(int prompts)
         {
             for (var i = 0; i < prompts; i++)
                 lane.Add(new GenerationJob(Prompt(32, i, Options[0]), default));
-            lane.Run(4, 512, 0, e => e);
+            lane.Run(4, 512, (e, _) => e);
             return lane.Active / 3;
         }
         Assert.Equal([3, 5, 7, 8], [ActiveAfter(3), ActiveAfter(5), ActiveAfter(0), ActiveAfter(0)]);
     }
+
+    /// <summary>The adapters differ in targets, ranks and scales, and some rows have none.</summary>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Rows_of_one_batch_sample_from_adapters_of_their_own(bool hasGraphs)
+    {
+        var config = _weights.Config;
+        var partial = new LoraConfig(2, 9, ["v_proj", "model.layers.1.mlp.down_proj"], RankStabilized: true)
+        {
+            RankPattern = new Dictionary<string, int> { ["down_proj"] = 5 },
+        };
+        using LoraAdapter first = TestModels.Adapter(config), second = TestModels.Adapter(config, 4), third = new(config, partial, Ops.Cpu);
+        TestModels.Randoms((int)third.Buffer.Layout.Size, 1, 0.2f).CopyTo(Ops.Floats(third.Buffer.Flat));
+        LoraAdapter?[] adapters = [first, null, third, second];
+        SamplePrompt[] prompts = [.. Enumerable.Range(0, 14).Select(i => Prompt(1 + 5 * i, i, Options[i % Options.Length]))];
+        using var lane = new Lane(Scripted(), 64, Ample(), hasGraphs ? () => new RepeatingRecorder() : null);
+        var policies = Array.ConvertAll(adapters, adapter => new JobPolicy(TestModels.Model(_weights, adapter, TorchKernels.Instance)));
+        var actual = await Run(lane, prompts, maxActive: 16, policyOf: i => policies[i % 4] with { Version = i % 4 });
+        foreach (var (i, samples) in actual.Chunk(3).Index())
+        {
+            AssertSame(await Run(TestModels.Model(_weights, adapters[i % 4]), [prompts[i]]), samples);
+            Assert.All(samples, sample => Assert.Equal(i % 4, sample.PolicyVersion));
+        }
+    }
+
+    [Fact]
+    public async Task Freeing_one_adapter_fails_its_jobs_only()
+    {
+        using var weights = TestModels.Weights(TestModels.Config() with { EosTokenIds = [] });
+        var adapter = TestModels.Adapter(weights.Config);
+        var (freed, other) = (TestModels.Model(weights, adapter, TorchKernels.Instance), Scripted(weights));
+        using var lane = new Lane(other, 64, Ample());
+        GenerationJob[] jobs = [.. Enumerable.Range(0, 4).Select(i => new GenerationJob(Prompt(5, i, Options[0]), default))];
+        foreach (var (i, job) in jobs.Index())
+            lane.Add(job, new(i % 2 == 0 ? freed : other));
+        lane.Run(8, 6, (e, _) => e);
+        Assert.Equal((6, true), (lane.Active, lane.Holds(freed)));
+        lane.Drop(freed);
+        adapter.Dispose();
+        Assert.Equal((3, false, true), (lane.Active, lane.Holds(freed), lane.Holds(other)));
+        await Run(lane, []);
+        Assert.All([jobs[0], jobs[2]], job => Assert.IsType<ObjectDisposedException>(job.Result.Exception?.InnerException));
+        AssertSame(await Run(TestModels.Model(weights), [jobs[1].Request, jobs[3].Request]),
+            [.. await jobs[1].Result, .. await jobs[3].Result]);
+    }
+
+    [Theory]
+    [MemberData(nameof(Families))]
+    public async Task Replayed_steps_draw_the_same_tokens(string family)
+    {
+        using var weights = TestModels.Weights(TestModels.Config(family) with { MaxPositionEmbeddings = 300 });
+        using var adapter = TestModels.Adapter(weights.Config);
+        SamplePrompt[] prompts = [.. Enumerable.Range(0, 14).Select(i => Prompt(1 + 22 * i, i, Options[i % Options.Length]))];
+        var recorders = new List<RepeatingRecorder>();
+        using (var lane = new Lane(TestModels.Model(weights, adapter, TorchKernels.Instance), 64, Ample(), () =>
+        {
+            recorders.Add(new());
+            return recorders[^1];
+        }))
+            AssertSame(await Run(TestModels.Model(weights, adapter), prompts), await Run(lane, prompts, maxActive: 20));
+        Assert.Contains(recorders, recorder => recorder.Replays > recorder.Recordings);
+        Assert.All(recorders, recorder => Assert.True(recorder.IsDisposed));
+    }
+
+    [Fact]
+    public void A_step_is_recorded_once_for_each_size_and_again_when_the_cache_moves()
+    {
+        using var weights = TestModels.Weights(TestModels.Config() with { MaxPositionEmbeddings = 300, EosTokenIds = [] });
+        RepeatingRecorder first = new(), second = new();
+        var recorders = new Queue<RepeatingRecorder>([first, second]);
+        using var engine = new GenerationEngine(Scripted(weights), 64) { Graphs = recorders.Dequeue };
+        engine.Admit([new GenerationJob(Prompt(4, 1, new(1, MaxNewTokens: 250)), default)], 0);
+        for (var call = 0; call < 20; call++)
+            Assert.Equal(8, engine.Step(null, 100));
+        Assert.Equal((2, 158, false), (first.Recordings, first.Replays, first.IsDisposed)); // up to 128 tokens, and up to 256
+        engine.Admit([new GenerationJob(Prompt(4, 2, Options[0]), default)], 0);
+        engine.Step(null, 3);
+        Assert.Equal((true, 1, 2), (first.IsDisposed, second.Recordings, second.Replays));
+    }
+
+    private static CacheBudget Ample() => new(() => long.MaxValue, 1);
 
     private static SamplePrompt Prompt(int length, int seed, SamplingOptions options) =>
         new(TestModels.Tokens(length, (ulong)seed), [(ulong)seed, (ulong)seed + 100, (ulong)seed + 200], options);
@@ -140,19 +222,21 @@ public sealed class ScriptedDecoderTests : IDisposable
         return await Run(lane, prompts, maxActive, bytes);
     }
 
-    private static async Task<SampledSequence[]> Run(Lane lane, SamplePrompt[] prompts, int maxActive = 512, long bytes = long.MaxValue)
+    private static async Task<SampledSequence[]> Run(Lane lane, SamplePrompt[] prompts, int maxActive = 512, long bytes = long.MaxValue,
+        Func<int, JobPolicy>? policyOf = null)
     {
         var jobs = prompts.Select(prompt => new GenerationJob(prompt, default)).ToList();
-        jobs.ForEach(lane.Add);
+        foreach (var (i, job) in jobs.Index())
+            lane.Add(job, policyOf?.Invoke(i));
         while (!lane.IsEmpty)
         {
-            lane.Run(8, maxActive, 0, e => e);
+            lane.Run(8, maxActive, (e, _) => e);
             Assert.InRange(lane.CacheBytes, 0, bytes);
         }
         return [.. (await Task.WhenAll(jobs.Select(job => job.Result))).SelectMany(samples => samples)];
     }
 
-    private DecoderModel Scripted() => TestModels.Model(_weights, kernels: TorchKernels.Instance);
+    private DecoderModel Scripted(DecoderWeights? weights = null) => TestModels.Model(weights ?? _weights, kernels: TorchKernels.Instance);
 
     private sealed class StoppingWatcher : SampleWatcher
     {

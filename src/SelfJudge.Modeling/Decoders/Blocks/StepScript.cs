@@ -11,23 +11,28 @@ namespace SelfJudge.Modeling.Decoders;
 /// tensors: blocks ask it for products, norms and attention, and get the names of variables. The functions that it calls are in
 /// <c>kernels.torchscript</c> and <c>decoding.torchscript</c>.
 /// </summary>
-internal sealed class StepScript(DecoderWeights weights, LoraAdapter? adapter, Func<int, RotaryTable?> rotaryOf)
+/// <param name="adapters">Those that the rows of a batch use, each once. Null stands for rows without one.</param>
+internal sealed class StepScript(DecoderWeights weights, IReadOnlyList<LoraAdapter?> adapters, Func<int, RotaryTable?> rotaryOf)
 {
     private readonly StringBuilder _source =
         new("def next_logits(ids, positions, seen: int, weights: List[Tensor], caches: List[Tensor], angles: List[Tensor]):\n");
 
-    private readonly List<Func<Tensor>> _weights = [];
+    private readonly List<Func<LoraAdapter?[], Tensor>> _weights = [];
     private readonly List<RotaryTable> _tables = [];
     private readonly Dictionary<string, string> _shared = [];
+    private readonly List<((LoraAdapter?, float)[] Ranks, string Name)> _scales = [];
     private int _variables;
 
     public string Source => _source.ToString();
+
+    public IReadOnlyList<LoraAdapter?> Adapters => adapters;
 
     /// <summary>The tables whose angles the function takes, in their order.</summary>
     public IReadOnlyList<RotaryTable> Tables => _tables;
 
     /// <summary>The weights that the function takes, as they are now. Those that are rounded or shifted lie in the current scope.</summary>
-    public Tensor[] Weights() => [.. _weights.Select(weight => weight())];
+    /// <param name="rows">The adapter of each row.</param>
+    public Tensor[] Weights(LoraAdapter?[] rows) => [.. _weights.Select(weight => weight(rows))];
 
     /// <summary>Adds a line, and returns the variable that has its value.</summary>
     public string Let(FormattableString expression)
@@ -52,7 +57,7 @@ internal sealed class StepScript(DecoderWeights weights, LoraAdapter? adapter, F
     }
 
     public string Norm(string name, string x) =>
-        Let($"rms_norm({x}, {Weight(() => weights.NormFactors(name, weights.Type))}, {Float(weights.Config.RmsNormEps)})");
+        Let($"rms_norm({x}, {Weight(_ => weights.NormFactors(name, weights.Type))}, {Float(weights.Config.RmsNormEps)})");
 
     /// <summary>As <see cref="LayerPass.Project"/>. The residual is written over.</summary>
     public string Project(Linear linear, string x, string? residual = null)
@@ -62,12 +67,12 @@ internal sealed class StepScript(DecoderWeights weights, LoraAdapter? adapter, F
             : Let($"{residual}.addmm_({x}, {Weight(matrix.Weight)}.t())");
         if (bias is not null)
             Let($"{y}.add_({Weight(bias)})");
-        foreach (var part in adapter?.PartsOf(linear) ?? [])
-        {
-            var down = Let($"torch.linear({x}, {Weight(part.A.Weight)})");
-            var columns = Let($"{y}.narrow(1, {part.Projection.Start}, {part.Projection.Outputs})");
-            Let($"{columns}.addmm_({down}, {Weight(part.B.Weight)}.t(), alpha={Float(part.Scale)})");
-        }
+        foreach (var parts in adapters.SelectMany(adapter => adapter?.PartsOf(linear) ?? [], (owner, part) => (owner, part))
+            .GroupBy(p => p.part.Projection.Start))
+            if (adapters.Count == 1)
+                AddAdapter(parts.Single().part, x, y);
+            else
+                AddAdapters([.. parts], x, y);
         return y;
     }
 
@@ -100,6 +105,33 @@ internal sealed class StepScript(DecoderWeights weights, LoraAdapter? adapter, F
         _source.Append("    return ").Append(logits).Append('\n');
     }
 
+    private void AddAdapter(LoraPart part, string x, string y)
+    {
+        var down = Let($"torch.linear({x}, {Weight(part.A.Weight)})");
+        Let($"{Columns(y, part)}.addmm_({down}, {Weight(part.B.Weight)}.t(), alpha={Float(part.Scale)})");
+    }
+
+    // The matrices of all adapters lie side by side, so two products serve them all. Between the two, each row keeps its own ranks.
+    private void AddAdapters((LoraAdapter? Owner, LoraPart Part)[] parts, string x, string y)
+    {
+        var down = Let($"torch.linear({x}, {SideBySide(0, parts.Select(p => p.Part.A))}).mul_({Scales(parts)})");
+        Let($"{Columns(y, parts[0].Part)}.addmm_({down}, {SideBySide(1, parts.Select(p => p.Part.B))}.t())");
+    }
+
+    // [rows, ranks of all]: the scale of a row's adapter at its ranks, and 0 elsewhere. Most projections share one.
+    private string Scales((LoraAdapter? Owner, LoraPart Part)[] parts)
+    {
+        (LoraAdapter? Owner, float Scale)[] ranks =
+            [.. parts.SelectMany(p => Enumerable.Repeat((p.Owner, p.Part.Scale), (int)p.Part.A.Weight.size(0)))];
+        if (_scales.Find(known => known.Ranks.SequenceEqual(ranks)).Name is { } name)
+            return name;
+        _scales.Add((ranks, Weight(rows => Ops.FromArray([.. from row in rows from rank in ranks select rank.Owner == row ? rank.Scale : 0],
+            weights.Buffer.Flat.device, rows.Length, ranks.Length))));
+        return _scales[^1].Name;
+    }
+
+    private static string Columns(string y, LoraPart part) => $"{y}.narrow(1, {part.Projection.Start}, {part.Projection.Outputs})";
+
     // With a point and an exponent, or TorchScript would take a whole number for an int.
     private static string Float(float value) => ((double)value).ToString("e16", CultureInfo.InvariantCulture);
 
@@ -110,9 +142,12 @@ internal sealed class StepScript(DecoderWeights weights, LoraAdapter? adapter, F
         return _shared.TryGetValue(text, out var name) ? name : _shared[text] = Let(expression);
     }
 
-    private string Weight(Tensor stored) => Weight(() => Ops.To(stored, weights.Type));
+    private string Weight(Tensor stored) => Weight(_ => Ops.To(stored, weights.Type));
 
-    private string Weight(Func<Tensor> weight)
+    private string SideBySide(int dimension, IEnumerable<WeightMatrix> matrices) =>
+        Weight(_ => Ops.To(Ops.Concatenate(dimension, [.. matrices.Select(matrix => matrix.Weight)]), weights.Type));
+
+    private string Weight(Func<LoraAdapter?[], Tensor> weight)
     {
         _weights.Add(weight);
         return $"weights[{_weights.Count - 1}]";

@@ -19,6 +19,8 @@ public sealed partial class TorchKernels : IKernels
 
     private static Script Functions => field ??= Script.Of(Source);
 
+    public bool AreForGpu => true;
+
     public ScalarType ActivationType(ScalarType weights) => weights;
 
     public IKernels ForPass(PassTensors tensors) => new TorchKernels(tensors);
