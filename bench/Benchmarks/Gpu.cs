@@ -44,6 +44,15 @@ internal static class Gpu
             if (isSampling)
                 figures.Add(new(name, value, unit, (eager is null ? null : await Peer(python, work, "compiled"))?[0] / seconds,
                     "by compiled transformers'", Target.AtLeast(1)));
+            async Task Vary(string how, GpuWork variant)
+            {
+                var varied = canRun ? await Seconds(variant) : null;
+                figures.Add(new($"{name}, {how}", work.Sequences * work.Tokens / varied, unit, seconds / varied, "of our usual speed"));
+            }
+            if (isSampling && !rehearses)
+                await Vary("graphs", work with { Graphs = true });
+            if (isSampling && (rehearses || work == Cases[0].Work))
+                await Vary("8 adapters", work with { Adapters = 8 });
             if (work.Kind != GpuWork.Dpo)
                 continue;
             figures.Add(new($"{name}, memory", bytes / 1e9, "GB", bytes / eager?[1], "of transformers'", Target.AtMost(1)));
@@ -54,6 +63,20 @@ internal static class Gpu
 
     private static (string, GpuWork) Tiny(GpuWork work) => ($"rehearsal of {work.Kind}",
         new(work.Kind, new(190, 64, 128, 2, 4, 2), 4, Math.Min(work.Prompt, 20), Math.Min(work.Tokens, 20), TorchDevices.Cpu));
+
+    // Null if the process fails, as it may with graphs. The other figures are not lost then.
+    private static async Task<double?> Seconds(GpuWork work)
+    {
+        try
+        {
+            return (await PeakMemory.InProcessOfItsOwn(GpuWork.Command, work.ToJson()))[0] / 1e6;
+        }
+        catch (InvalidOperationException e) when (work.Graphs)
+        {
+            await Console.Error.WriteLineAsync(e.Message);
+            return null;
+        }
+    }
 
     private static bool HasGpu()
     {

@@ -34,6 +34,12 @@ internal sealed record GpuWork(string Kind, LlamaShape Shape, int Sequences, int
     private static readonly JsonSerializerOptions Json = new() { PropertyNamingPolicy = JsonNamingPolicy.SnakeCaseLower };
     private static readonly LoraConfig Lora = new(8, 16, ["q_proj", "v_proj"]);
 
+    /// <summary>Whether sampling replays CUDA graphs.</summary>
+    public bool Graphs { get; init; }
+
+    /// <summary>Among how many adapters the sampled sequences are divided.</summary>
+    public int Adapters { get; init; } = 1;
+
     private DecoderConfig Config => new()
     {
         VocabSize = Shape.VocabSize,
@@ -56,12 +62,15 @@ internal sealed record GpuWork(string Kind, LlamaShape Shape, int Sequences, int
             Device = work.Device,
             Dtype = WeightDtype.BFloat16,
             Kernels = TorchKernels.Instance,
+            UsesCudaGraphs = work.Graphs,
             Workers = 1,
             MaxForwardTokens = BatchTokens,
         });
         await host.LoadAsync("base", new(null, new InitialModel(work.Config, 1, WorldTokenizer.Create()), null, "world"), default);
         var optimizer = new OptimizerOptions(MaxTokensPerBatch: BatchTokens, GradientCheckpointing: true);
-        await using var training = await host.OpenTrainingAsync(new("policy", "base", "base", Lora, 1, optimizer), default);
+        await using var training = await host.OpenTrainingAsync(new("policy 0", "base", "base", Lora, 1, optimizer), default);
+        for (var i = 1; i < work.Adapters; i++)
+            await (await host.OpenTrainingAsync(new($"policy {i}", "base", "base", Lora, 1, optimizer), default)).DisposeAsync();
         var seconds = await Rounds.Alternate(3, () => Rounds.Seconds(() => work.Do(host, training)));
         Console.WriteLine($"{(long)(Rounds.Median(seconds[0]) * 1e6)} {work.UsedBytes() - before}");
     }
@@ -87,8 +96,9 @@ internal sealed record GpuWork(string Kind, LlamaShape Shape, int Sequences, int
         var all = Enumerable.Range(0, Sequences);
         return Kind switch
         {
-            Sampling => Task.WhenAll(all.Select(i => host.SampleAsync("policy",
-                new SamplePrompt(Ids(Prompt), [(ulong)i], new() { MaxNewTokens = Tokens }), new(Kind, Sequences, i), default))),
+            Sampling => Task.WhenAll(all.Select(i => host.SampleAsync($"policy {i % Adapters}",
+                new SamplePrompt(Ids(Prompt), [(ulong)i], new() { MaxNewTokens = Tokens }), Adapters == 1 ? new(Kind, Sequences, i) : null,
+                default))),
             Dpo => training.StepAsync(new PreferenceObjective([.. all.Select(_ =>
                 new PreferencePair(Ids(Prompt), Ids(Tokens), Ids(Tokens)))], new PreferenceLoss()), 1e-5),
             Jsft => training.StepAsync(new SupervisedObjective([.. all.Select(_ =>
