@@ -47,6 +47,9 @@ internal static class ResultView
                 .Select(p => $"; {p.Key.Replace('_', ' ')} {p.Value:0.000}");
             Console.WriteLine($"judge {judge.Stage}: accuracy {judge.Accuracy:0.000} on held-out pairs, swap consistency "
                 + $"{judge.SwapConsistency:0.000}{string.Concat(principles)}");
+            if (judge.AccuracyCi95 is [var low, var high])
+                Console.WriteLine($"  95 %: {low:0.000}–{high:0.000} on {judge.Pairs} pairs; the longer response is right on "
+                    + $"{judge.LengthBaseline:0.000}");
         }
         foreach (var check in result.JudgeChecks)
             Console.WriteLine($"{check.Stage} learned from {check.Judge}: accuracy {check.Accuracy:0.000} "

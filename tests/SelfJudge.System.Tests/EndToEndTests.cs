@@ -30,6 +30,7 @@ public sealed class EndToEndTests : IDisposable
         AssertSame("jsft", "jsft-whole", "final/model.safetensors");
         AssertSameFigures("jsft", "jsft-whole", JsftSteps);
         Assert.Matches(@"judge JSFT: accuracy 0\.\d{3} on held-out pairs", jsft.Output);
+        Assert.Matches(@"95 %: 0\.\d{3}–[01]\.\d{3} on \d+ pairs; the longer response is right on [01]\.\d{3}", jsft.Output);
         var judge = SmallRun.Metrics(_folder["jsft"]).ConvertAll(r => (double)r["loss/judge_token"]!);
         Assert.True(judge[0] > 5 && judge[^1] < judge[0] - 1, $"judge losses {string.Join(", ", judge)}");
 

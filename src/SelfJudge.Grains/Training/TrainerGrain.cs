@@ -171,7 +171,7 @@ public sealed partial class TrainerGrain(
 
     private async Task LeaveStage()
     {
-        _offered.Clear();
+        _offers.Withdraw();
         if (_open is { } open)
         {
             (_at, _open, _published) = (_at.Leave(), null, null);

@@ -109,7 +109,17 @@ public sealed record StageResult(string Name, string Method, double Seconds, lon
 /// <param name="AccuracyByPrinciple">Of each principle's judge template on that principle's own pairs; empty where templates name no
 /// principles.</param>
 public sealed record JudgeResult(string Stage, double Accuracy, double SwapConsistency, double PositionBias, double TieRate,
-    double JudgeMass, IReadOnlyDictionary<string, double>? AccuracyByPrinciple = null);
+    double JudgeMass, IReadOnlyDictionary<string, double>? AccuracyByPrinciple = null)
+{
+    /// <summary>How many pairs it judged. This and the following are null for stages of earlier versions.</summary>
+    public int? Pairs { get; init; }
+
+    /// <summary>Wilson's interval over pairs.</summary>
+    public IReadOnlyList<double>? AccuracyCi95 { get; init; }
+
+    /// <summary>The accuracy of choosing the response with more characters on the same pairs, ties as half.</summary>
+    public double? LengthBaseline { get; init; }
+}
 
 /// <summary>A judge, or a reward model, on held-out pairs before it judged in training.</summary>
 public sealed record JudgeCheckResult

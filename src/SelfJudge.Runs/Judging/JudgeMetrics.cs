@@ -20,6 +20,9 @@ internal static class JudgeMetrics
     /// <summary>The prefix of the figures for single principles. The principle's name follows it.</summary>
     public const string AccuracyOf = "judge/accuracy/";
 
+    /// <summary>The names of the figures that <see cref="Context"/> gives.</summary>
+    public const string Pairs = "judge/pairs", LengthBaseline = "judge/length_baseline";
+
     private const string Judging = "judging held-out pairs";
 
     /// <summary>Accuracy on pairs whose better response is known (an exact tie counts one half), and the judge's health.</summary>
@@ -70,6 +73,14 @@ internal static class JudgeMetrics
                 figures[AccuracyOf + principle.Key] = (await Measure(host, model, pairs, [.. principle], phase)).Figures["judge/accuracy"];
         return figures;
     }
+
+    /// <summary>What an accuracy on some pairs is read against: their number, and the accuracy of choosing the longer response.</summary>
+    public static IReadOnlyDictionary<string, double> Context(IReadOnlyList<PreferenceExample> pairs) => new Dictionary<string, double>
+    {
+        [Pairs] = pairs.Count,
+        [LengthBaseline] = pairs.Average(p =>
+            (1 + Math.Sign(p.Chosen.EnumerateRunes().Count() - p.Rejected.EnumerateRunes().Count())) / 2.0),
+    };
 
     public static IReadOnlyDictionary<string, double> Health(IEnumerable<Verdict> verdicts)
     {

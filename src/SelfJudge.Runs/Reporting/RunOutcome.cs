@@ -4,6 +4,7 @@ using SelfJudge.Modeling.Files;
 using SelfJudge.Preferences.Evaluation;
 using SelfJudge.Preferences.Judging;
 using SelfJudge.Preferences.Recipes;
+using SelfJudge.Preferences.Statistics;
 using SelfJudge.Preferences.Templates;
 using SelfJudge.Runs.Folders;
 using SelfJudge.Runs.Judging;
@@ -39,14 +40,27 @@ internal sealed class RunOutcome(Recipe recipe, RunFolder folder, IReadOnlyList<
         AtomicFolder.WriteFile(folder.Result, result.ToJson());
     }
 
+    // A stage that an earlier version finished has no count of pairs and no baseline.
+    private static JudgeResult JudgeOf(string stage, IReadOnlyDictionary<string, double> figures)
+    {
+        var judge = new JudgeResult(stage, figures["judge/accuracy"], figures["judge/swap_consistency"], figures["judge/position_bias"],
+            figures["judge/tie_rate"], figures["judge/ab_mass"],
+            figures.Where(f => f.Key.StartsWith(JudgeMetrics.AccuracyOf, StringComparison.Ordinal))
+                .ToDictionary(f => f.Key[JudgeMetrics.AccuracyOf.Length..], f => f.Value));
+        if (!figures.TryGetValue(JudgeMetrics.Pairs, out var pairs))
+            return judge;
+        var interval = Estimate.OfShare(judge.Accuracy, (int)pairs);
+        return judge with
+        {
+            Pairs = (int)pairs,
+            AccuracyCi95 = [interval.Low, interval.High],
+            LengthBaseline = figures[JudgeMetrics.LengthBaseline],
+        };
+    }
+
     private async Task<RunResult> Result(double seconds, List<MetricsRow> metrics)
     {
-        var judges = stages.Where(s => s.Judge.Count > 0)
-            .Select(s =>
-            new JudgeResult(s.Name, s.Judge["judge/accuracy"], s.Judge["judge/swap_consistency"], s.Judge["judge/position_bias"],
-            s.Judge["judge/tie_rate"], s.Judge["judge/ab_mass"],
-            s.Judge.Where(f => f.Key.StartsWith(JudgeMetrics.AccuracyOf, StringComparison.Ordinal))
-                .ToDictionary(f => f.Key[JudgeMetrics.AccuracyOf.Length..], f => f.Value))).ToList();
+        var judges = stages.Where(s => s.Judge.Count > 0).Select(s => JudgeOf(s.Name, s.Judge)).ToList();
         var mainJudge = judges.Find(j => recipe.Stages.Any(s => s.Name == j.Stage && s.Spec.TeachesJudging));
         var triplets = stages.Aggregate(TripletCounts.None, (sum, s) => sum + s.Triplets);
         var checks = stages.Where(s => s.JudgeCheck is not null).Select(s => CheckOf(s.Name, JudgeCheck.Of(s.JudgeCheck!))).ToList();

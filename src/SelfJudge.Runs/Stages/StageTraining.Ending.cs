@@ -27,7 +27,7 @@ internal sealed partial class StageTraining
             Name = Stage.Name,
             Seconds = Progress.Seconds,
             Tokens = Progress.Tokens,
-            Judge = judge?.Figures ?? new Dictionary<string, double>(),
+            Judge = judge?.Figures.Concat(JudgeMetrics.Context(pairs)).ToDictionary() ?? [],
             Triplets = Progress.Triplets,
             Output = output,
             TrainedParameters = _host.DescriptionOf(Policy).TrainedParameters,

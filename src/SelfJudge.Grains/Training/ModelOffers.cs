@@ -1,0 +1,37 @@
+using SelfJudge.Abstractions;
+using SelfJudge.Preferences.Recipes;
+using SelfJudge.Runs.Models;
+
+namespace SelfJudge.Grains.Training;
+
+/// <summary>The model folders whose files other hosts may fetch from a trainer, each with its contents at the first request.</summary>
+internal sealed class ModelOffers
+{
+    private readonly Dictionary<string, Task<ModelFiles>> _offered = new(StringComparer.Ordinal);
+
+    public async Task<IReadOnlyList<OfferedModel>> Offer(IReadOnlyList<ModelReference> models, Recipe recipe)
+    {
+        var offered = new List<OfferedModel>();
+        foreach (var model in models)
+            offered.Add(new OfferedModel(model, model.Folder is null ? null : await FilesOf(model, recipe)));
+        return offered;
+    }
+
+    /// <summary>A part of a file, from an offset on; null if the file is not offered.</summary>
+    public async Task<byte[]?> Part(string folder, string file, long from) =>
+        _offered.TryGetValue(folder, out var offered) && (await offered).Hashes.ContainsKey(file)
+            ? await (await offered).Part(folder, file, from) : null;
+
+    public void Withdraw() => _offered.Clear();
+
+    private Task<ModelFiles> FilesOf(ModelReference model, Recipe recipe)
+    {
+        if (!_offered.TryGetValue(model.Folder!, out var files) || files.IsFaulted)
+            _offered[model.Folder!] = files = Task.Run(() =>
+            {
+                RunModels.CheckSeal(model, recipe);
+                return ModelFiles.Of(model.Folder!);
+            });
+        return files;
+    }
+}
