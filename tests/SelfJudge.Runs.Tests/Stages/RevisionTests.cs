@@ -31,6 +31,12 @@ public sealed class RevisionTests : IDisposable
     [Theory]
     [InlineData(1, true)]
     [InlineData(2, false)]
+    public void Old_runs_keep_the_rounding_of_their_gradients(int revision, bool recomputes) => Assert.Equal(recomputes,
+        StageSpec.Of("run", new Recipe { Revision = revision }, new StageRecipe(), "start").Optimizer.RecomputeLogits);
+
+    [Theory]
+    [InlineData(1, true)]
+    [InlineData(2, false)]
     public void Each_epoch_has_all_pairs_in_an_order_of_its_own(int revision, bool isAlike)
     {
         var recipe = TestRuns.SelfJudge() with { Revision = revision };

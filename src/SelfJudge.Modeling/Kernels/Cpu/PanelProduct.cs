@@ -21,8 +21,13 @@ internal readonly unsafe struct PanelProduct(uint* panel, bool isNarrow, int str
         var operands = new TileOperands { ARow = a.RowStride, ADepth = a.ColumnStride, IsNarrow = isNarrow, Scale = scale, Ahead = next };
         operands.Ahead.SpreadOver((long)tiles * a.Columns / RegisterTile.Chunk);
         var left = a.Floats;
-        for (var row = 0; row < a.Rows; row += RegisterTile.MaxRows, left += tileStride ?? RegisterTile.MaxRows * a.RowStride)
-            for (int column = 0, rows = Math.Min(RegisterTile.MaxRows, a.Rows - row), width; column < columns; column += width)
+        for (int row = 0, rows; row < a.Rows; row += rows, left += tileStride ?? rows * a.RowStride)
+        {
+            // The last two tiles share their rows evenly: with very few sums, each multiply-add would wait for the one before.
+            rows = Math.Min(RegisterTile.MaxRows, a.Rows - row);
+            if (tileStride is null && a.Rows - row - rows is var rest and > 0 && rest < rows)
+                rows = (rows + rest + 1) / 2;
+            for (int column = 0, width; column < columns; column += width)
             {
                 width = Math.Min(RegisterTile.MaxStrips * RegisterTile.Strip, columns - column);
                 operands.A = left;
@@ -40,6 +45,7 @@ internal readonly unsafe struct PanelProduct(uint* panel, bool isNarrow, int str
                 Tile(&operands, a.Columns, beside, sum.Exists ? beside : default);
                 beside.CopyTo(target);
             }
+        }
     }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
