@@ -57,7 +57,8 @@ public static class ModelMemory
         Math.Min(tokens, maxBytes / KeyValueCache(config, 1, 1)) * KeyValueCache(config, 1, 1);
 
     /// <summary>Bytes of the packed copies that a CPU generates with: of the adapter's matrices, and of the layers' and the head's, which
-    /// are in bfloat16 where <paramref name="isNarrow"/>. Quantized matrices need no copy.</summary>
+    /// are in bfloat16 where <paramref name="isNarrow"/>. Quantized matrices need no copy. It is an upper bound: float32 weights
+    /// that fit bfloat16 take half.</summary>
     public static long Packed(DecoderConfig config, LoraConfig? lora, bool isNarrow, QuantizedSize? quantized = null)
     {
         long Frozen(string name, int inputs, int outputs) =>
