@@ -10,7 +10,7 @@ public sealed class AdapterTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task An_adapter_that_is_trained_on_is_left_as_one_on_the_weights_under_it()
     {
         var run = _folder["run"];

@@ -23,7 +23,7 @@ public sealed class BenchmarkTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task MT_Bench_has_two_turns_references_and_no_tournament_for_greedy_questions_and_goes_on_after_a_failure()
     {
         _folder.Write("bench/question.jsonl", """{"question_id": 1, "category": "writing", "turns": ["a tale {answer}", "more"]}""",

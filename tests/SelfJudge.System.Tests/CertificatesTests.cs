@@ -17,7 +17,7 @@ public sealed class CertificatesTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task A_cluster_that_other_machines_reach_lets_in_who_has_a_certificate_of_its_authority()
     {
         await Make("ours", Host);

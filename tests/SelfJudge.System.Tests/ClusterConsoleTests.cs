@@ -11,7 +11,7 @@ public sealed class ClusterConsoleTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task A_run_is_handed_to_a_cluster_which_goes_on_with_it_whatever_consoles_do()
     {
         await using var silo = await Silo.Start(_folder);

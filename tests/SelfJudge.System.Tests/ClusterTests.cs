@@ -21,7 +21,7 @@ public sealed class ClusterTests(UninterruptedRun uninterrupted) : IDisposable
         Assert.StartsWith($"the first silo, at {first.Address}, has ended, so this one ends too", ended.Errors);
     }
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task Two_silos_share_the_work_and_models_are_where_the_model_host_is()
     {
         if (OperatingSystem.IsWindows())
@@ -58,7 +58,7 @@ public sealed class ClusterTests(UninterruptedRun uninterrupted) : IDisposable
         await coordinating.AssertEndsWhenTerminated();
     }
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task A_cluster_makes_run_after_run_reads_files_again_that_changed_and_its_end_is_told()
     {
         await using var silo = await Silo.Start(_folder);

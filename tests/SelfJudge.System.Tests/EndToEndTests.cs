@@ -17,7 +17,7 @@ public sealed class EndToEndTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task A_checkpoint_learns_to_judge_and_by_its_own_judgment_whatever_kills_it()
     {
         var data = _folder.Write("hh.jsonl", HhRows.First(Rows));

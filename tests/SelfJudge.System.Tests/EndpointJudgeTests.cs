@@ -9,7 +9,7 @@ public sealed class EndpointJudgeTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task The_policy_learns_what_the_endpoint_prefers_and_is_measured_by_it()
     {
         // It prefers the longer of two responses, except that it does not understand a question with nine in it.

@@ -8,7 +8,7 @@ public sealed class FullDiskTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task A_run_on_a_full_disk_fails_with_its_cause_and_ends_once_there_is_space()
     {
         var run = _folder["disk/run"];

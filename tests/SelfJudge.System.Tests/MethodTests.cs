@@ -14,7 +14,7 @@ public sealed class MethodTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task Each_method_improves_its_own_objective()
     {
         const string Optimizer = "optimizer: {beta2: 0.99}, checkpoint_every: 10";

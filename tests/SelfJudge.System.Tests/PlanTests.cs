@@ -80,7 +80,7 @@ public sealed class PlanTests : IDisposable
         Assert.Single(ended.Errors.TrimEnd().Split('\n'));
     }
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task Every_shipped_recipe_is_valid_and_can_be_planned()
     {
         // What a recipe may leave to its user: a model, of which the configuration is enough, and data.

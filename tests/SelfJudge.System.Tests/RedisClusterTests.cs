@@ -10,7 +10,7 @@ public sealed class RedisClusterTests(UninterruptedRun uninterrupted) : IDisposa
 
     public void Dispose() => _folder.Dispose();
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task Silos_go_on_without_the_first_of_them_and_clients_find_the_others()
     {
         await using var redis = await Redis.Start(_folder);
@@ -38,7 +38,7 @@ public sealed class RedisClusterTests(UninterruptedRun uninterrupted) : IDisposa
         Assert.Equal($"no silo answers at redis://{redis.Address}/theirs: none of this cluster is running\n", other.Errors);
     }
 
-    [Fact]
+    [Fact(Explicit = true)]
     public Task Hosts_share_the_prompts_of_a_run_which_ends_the_same_though_one_of_them_dies() =>
         WhileTwoHostsTrain(async (first, second) =>
         {

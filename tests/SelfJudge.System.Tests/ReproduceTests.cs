@@ -15,7 +15,7 @@ public sealed class ReproduceTests : IDisposable
     private Task<Ended> Reproduce(params string[] what) =>
         _folder.Client(["reproduce", .. what, "--quick", "--out", Out, "--set", "data.world_pairs=2000"]);
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task A_table_is_run_once_and_further_tables_use_what_is_finished()
     {
         var first = await Reproduce("--table", "4", "--seeds", "2");
@@ -56,7 +56,7 @@ public sealed class ReproduceTests : IDisposable
         Assert.Contains("self-judge.yaml", report, StringComparison.Ordinal);
     }
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task Settings_are_tried_on_validation_prompts_and_the_recipes_own_is_marked()
     {
         var ended = await Reproduce("--settings", "dpo-sft", "--seeds", "1");

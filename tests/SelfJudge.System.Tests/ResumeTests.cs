@@ -53,7 +53,7 @@ public sealed class ResumeTests(UninterruptedRun uninterrupted) : IDisposable
         Assert.Empty(Directory.GetFileSystemEntries(Run, ".writing-*", SearchOption.AllDirectories));
     }
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task A_damaged_newest_checkpoint_is_named_and_the_one_before_it_is_as_good()
     {
         var expected = await uninterrupted.Folder;

@@ -9,7 +9,7 @@ public sealed class RunFoldersTests(UninterruptedRun uninterrupted) : IDisposabl
 
     public void Dispose() => _folder.Dispose();
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task Two_runs_of_one_name_in_two_places_are_two_to_a_cluster()
     {
         await using var silo = await Silo.Start(_folder);

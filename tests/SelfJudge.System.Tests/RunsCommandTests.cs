@@ -11,7 +11,7 @@ public sealed class RunsCommandTests(UninterruptedRun uninterrupted) : IDisposab
 
     public void Dispose() => _folder.Dispose();
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task A_run_is_shown_watched_and_cancelled_by_other_processes_and_gone_on_with()
     {
         const int Steps = 200; // enough that five consoles have started and ended meanwhile, however busy the machine

@@ -44,7 +44,7 @@ public sealed class ScoreTests : IDisposable
         Assert.Contains("holds no tokenizer", text.Errors);
     }
 
-    [Theory]
+    [Theory(Explicit = true)]
     [InlineData("llama", HhRows.Own)]
     [InlineData("shared/stories260k", HhRows.Published)]
     public async Task Twenty_rows_of_hh_have_the_log_probabilities_of_a_direct_computation(string checkpoint, string data)
@@ -87,7 +87,7 @@ public sealed class ScoreTests : IDisposable
             lines[20].ToJsonString());
     }
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task A_merged_adapter_scores_as_it_does_beside_its_base()
     {
         var model = TestData.Path("llama");

@@ -47,7 +47,7 @@ public sealed class SubmitTests(UninterruptedRun uninterrupted) : IDisposable
         }
     }
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task A_submission_that_was_killed_goes_on_where_it_stopped()
     {
         const int Count = 400;

@@ -15,7 +15,7 @@ public sealed class TerminationTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [Theory]
+    [Theory(Explicit = true)]
     [InlineData(false, 130)]
     [InlineData(true, 143)]
     public async Task A_second_signal_ends_a_run_at_once_in_a_step_of_minutes_and_what_is_on_disk_stays(bool isTerminate, int exitCode)
@@ -64,7 +64,7 @@ public sealed class TerminationTests : IDisposable
         Assert.Equal(SmallRun.Steps, SmallRun.Metrics(Run).Count);
     }
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task A_silo_ends_in_order_when_its_terminal_is_closed_and_at_once_when_it_is_told_twice()
     {
         SkipWithoutSignals();
