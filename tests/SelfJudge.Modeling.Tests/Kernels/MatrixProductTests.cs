@@ -204,12 +204,11 @@ public sealed class MatrixProductTests : IDisposable
         Assert.Equal([2f, 3], Ops.ToArray(rounded));
     }
 
-    [Fact]
-    public unsafe void A_matrix_for_whose_copy_there_is_no_room_stays_unpacked()
-    {
-        var first = 0f;
+    [Theory]
+    [InlineData(0f)] // which bfloat16 can hold, so a copy in 16 bits is tried
+    [InlineData(1.001f)]
+    public unsafe void A_matrix_for_whose_copy_there_is_no_room_stays_unpacked(float first) =>
         Assert.Null(PackedMatrix.TryPack(new MatrixView(&first, 1 << 30, 1 << 26, 1))); // 2⁵⁸ bytes
-    }
 
     [Fact]
     public void No_number_and_infinity_are_not_hidden()

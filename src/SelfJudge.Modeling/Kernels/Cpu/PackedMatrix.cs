@@ -96,10 +96,10 @@ internal sealed unsafe class PackedMatrix : IPreparedMatrix
     {
         if (matrix.Rows == 0 || matrix.Columns == 0 || (ushort)*(uint*)matrix.Floats != 0)
             return null;
+        var (packed, bits) = (new PackedMatrix(matrix, isNarrow: true), Vector512<uint>.Zero);
         var words = PanelWords(matrix.Rows + 1, isNarrow: false);
         var whole = (uint*)Scratch.Open(words).Take(words);
         new Span<uint>(whole + words - PanelColumns, PanelColumns).Clear(); // what follows the last of an odd depth
-        var (packed, bits) = (new PackedMatrix(matrix, isNarrow: true), Vector512<uint>.Zero);
         for (var p = 0; p < packed.Panels; p++)
         {
             PackPanel(PanelOf(matrix, p), whole);
