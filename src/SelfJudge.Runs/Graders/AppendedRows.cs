@@ -1,3 +1,4 @@
+using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 
@@ -22,13 +23,14 @@ internal sealed class AppendedRows<T>(string path)
     private static readonly Lock Writing = new();
 
     /// <summary>The rows, without any that a crash cut short.</summary>
+    /// <exception cref="InvalidDataException">A line is damaged in another way.</exception>
     public IEnumerable<T> Read()
     {
         if (!File.Exists(path))
             yield break;
         using var lines = new StreamReader(new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite));
-        while (lines.ReadLine() is { } line)
-            if (Parsed(line) is { } row)
+        for (var number = 1; lines.ReadLine() is { } line; number++)
+            if (Parsed(line, number) is { } row)
                 yield return row;
     }
 
@@ -46,15 +48,29 @@ internal sealed class AppendedRows<T>(string path)
         }
     }
 
-    private static T? Parsed(string line)
+    // A crash leaves the beginning of a row, and a power cut may leave zeros.
+    private static bool IsCutShort(string line)
+    {
+        var reader = new Utf8JsonReader(Encoding.UTF8.GetBytes(line), isFinalBlock: false, default);
+        try
+        {
+            return !reader.Read() || !reader.TrySkip();
+        }
+        catch (JsonException)
+        {
+            return line.Contains('\0');
+        }
+    }
+
+    private T? Parsed(string line, int number)
     {
         try
         {
             return JsonSerializer.Deserialize<T>(line, Json);
         }
-        catch (JsonException)
+        catch (JsonException e)
         {
-            return null;
+            return IsCutShort(line) ? null : throw new InvalidDataException($"{path}, line {number}: is damaged; mend it or delete it", e);
         }
     }
 }
