@@ -1,4 +1,5 @@
 using SelfJudge.Modeling.Kernels;
+using SelfJudge.Modeling.Kernels.Cpu;
 using SelfJudge.Modeling.Native;
 using SelfJudge.Modeling.Tensors;
 using static TorchSharp.torch;
@@ -103,6 +104,22 @@ public sealed class KvCache(DecoderConfig config, Device device, IKernels kernel
             _users[blocks[i] = _freeBlocks.Dequeue()] = 1;
         _slots[slot] = (blocks, length + tokens);
         return blocks;
+    }
+
+    /// <summary>Appends tokens to a slot on a CPU, from rows that are as in <see cref="HeldRows"/>.</summary>
+    internal void Append(int slot, Func<int, Tensor> rowsOfLayer, int[] rows)
+    {
+        var first = Length(slot);
+        var blocks = Extend(slot, rows.Length);
+        for (var i = 0; i < _layers.Length; i++)
+            BlockRows.Copy(Layer(i), blocks, first, rowsOfLayer(i), rows, intoBlocks: true);
+    }
+
+    /// <summary>Copies a slot's tokens, from one of them on, into such rows.</summary>
+    internal void CopyOut(int slot, int first, Func<int, Tensor> rowsOfLayer, int[] rows)
+    {
+        for (var i = 0; i < _layers.Length && rows.Length > 0; i++)
+            BlockRows.Copy(Layer(i), _slots[slot].Blocks, first, rowsOfLayer(i), rows, intoBlocks: false);
     }
 
     private static int BlocksFor(int tokens) => (int)((tokens + BlockTokens - 1L) / BlockTokens);

@@ -4,17 +4,25 @@ using static TorchSharp.torch;
 namespace SelfJudge.Modeling.Decoders;
 
 /// <summary>
-/// Keys and values of sequences that a model has read, so that one that begins like an earlier one is computed from where it
-/// departs from it. Each token has a place, found by the place of the token before it. Nothing is dropped singly: where a
-/// reading that has little in common with what is held does not fit, the cache begins anew. Valid while the weights are.
+/// Keys and values of sequences that models of one shape have read or written, so that a sequence that begins like an earlier one is
+/// computed from where it departs from it. Each token has a place, found by the place of the token before it. When room is needed, the
+/// tokens that were used longest ago are dropped. Valid while the weights are.
 /// </summary>
 public sealed class PrefixCache : IDisposable
 {
-    // Where a token has no place; and what stands before a sequence's first.
+    // Where a token has no place; and what stands before a sequence's first, unless a model is named.
     private const int Nowhere = -1, Start = -2;
 
+    // Finding the oldest tokens sorts all of them, so at least this part is dropped at once.
+    private const int DroppedPart = 4;
+
+    private readonly Lock _lock = new();
     private readonly Dictionary<(int Before, int Token), int> _places = [];
+    private readonly Dictionary<DecoderModel, int> _starts = [];
+    private readonly List<Entry> _entries = []; // by place
+    private readonly Queue<int> _free = [];
     private readonly Tensor[] _layers;
+    private long _now;
 
     /// <param name="maxBytes">Memory for keys and values; it is taken as it fills.</param>
     public PrefixCache(DecoderConfig config, long maxBytes)
@@ -36,17 +44,17 @@ public sealed class PrefixCache : IDisposable
 
     /// <summary>
     /// Where the keys and values of sequences are, and where those are to be put that are not there yet: in the sequences' own
-    /// order. They are to be computed before the next are placed; if that fails, the cache is to be cleared.
+    /// order. They are to be computed before the cache is used again; if that fails, the cache is to be cleared.
     /// </summary>
-    public CachedPrefix[] Place(IReadOnlyList<ReadOnlyMemory<int>> sequences, PrefixOrder order)
-    {
-        var distinct = order.Lengths.Sum() - order.Shared.Sum();
-        if (distinct > Capacity - Count && Walk(sequences, order, mayGrow: false).Found < distinct / 4)
-            Clear();
-        return Walk(sequences, order, mayGrow: true).Prefixes;
-    }
+    public CachedPrefix[] Place(IReadOnlyList<ReadOnlyMemory<int>> sequences, PrefixOrder order) => Place(Start, sequences, order);
 
-    public void Clear() => _places.Clear();
+    public void Clear()
+    {
+        _places.Clear();
+        _starts.Clear();
+        _entries.Clear();
+        _free.Clear();
+    }
 
     public void Dispose()
     {
@@ -54,9 +62,62 @@ public sealed class PrefixCache : IDisposable
             layer.Dispose();
     }
 
-    private (CachedPrefix[] Prefixes, int Found) Walk(IReadOnlyList<ReadOnlyMemory<int>> sequences, PrefixOrder order, bool mayGrow)
+    /// <summary>The same for one of several models that share the cache.</summary>
+    internal CachedPrefix[] Place(DecoderModel model, IReadOnlyList<ReadOnlyMemory<int>> sequences, PrefixOrder order) =>
+        Place(StartOf(model), sequences, order);
+
+    /// <summary>Appends to a slot, which has a beginning of some tokens, as many more of them as are held. Any thread may call it.</summary>
+    internal void Recall(DecoderModel model, ReadOnlySpan<int> tokens, KvCache cache, int slot)
     {
-        var (prefixes, found, before) = (new CachedPrefix[order.Count], 0, Count);
+        lock (_lock)
+        {
+            var places = Find(StartOf(model), tokens);
+            if (cache.Length(slot) is var known && places.Count > known)
+                cache.Append(slot, Layer, [.. places.Skip(known)]);
+        }
+    }
+
+    /// <summary>Takes over what it lacks of the first tokens of a slot. Any thread may call it.</summary>
+    internal void Keep(DecoderModel model, ReadOnlySpan<int> tokens, KvCache cache, int slot)
+    {
+        lock (_lock)
+        {
+            var start = StartOf(model);
+            var places = Find(start, tokens);
+            var known = places.Count;
+            MakeRoom(tokens.Length - known);
+            while (places.Count < tokens.Length && Count < Capacity)
+                places.Add(PlaceOf(places.Count == 0 ? start : places[^1], tokens[places.Count], places.Count, mayGrow: true));
+            cache.CopyOut(slot, known, Layer, [.. places.Skip(known)]);
+        }
+    }
+
+    private int StartOf(DecoderModel model) => _starts.TryGetValue(model, out var start) ? start : _starts[model] = Start - 1 - _starts.Count;
+
+    // The places of the longest beginning that is held.
+    private List<int> Find(int start, ReadOnlySpan<int> tokens)
+    {
+        _now++;
+        var places = new List<int>();
+        for (int t = 0, at = start; t < tokens.Length && (at = PlaceOf(at, tokens[t], t, mayGrow: false)) != Nowhere; t++)
+            places.Add(at);
+        return places;
+    }
+
+    private CachedPrefix[] Place(int start, IReadOnlyList<ReadOnlyMemory<int>> sequences, PrefixOrder order)
+    {
+        _now++;
+        var distinct = order.Lengths.Sum() - order.Shared.Sum();
+        if (distinct > Capacity - Count)
+            MakeRoom(distinct - Walk(start, sequences, order, mayGrow: false).Found);
+        return Walk(start, sequences, order, mayGrow: true).Prefixes;
+    }
+
+    private (CachedPrefix[] Prefixes, int Found) Walk(int start, IReadOnlyList<ReadOnlyMemory<int>> sequences, PrefixOrder order,
+        bool mayGrow)
+    {
+        var prefixes = new CachedPrefix[order.Count];
+        var found = 0;
         var path = new int[order.Lengths.DefaultIfEmpty().Max()]; // places of the sequence's tokens, of which it shares the first
         for (var k = 0; k < order.Count; k++)
         {
@@ -67,10 +128,10 @@ public sealed class PrefixCache : IDisposable
             {
                 var isShared = t < order.Shared[k];
                 if (!isShared)
-                    path[t] = PlaceOf(t == 0 ? Start : path[t - 1], sequence[t], mayGrow);
-                var isHeld = path[t] != Nowhere && path[t] < before;
-                if (isHeld)
-                    (held, found) = (held + 1, isShared ? found : found + 1);
+                    path[t] = PlaceOf(t == 0 ? start : path[t - 1], sequence[t], t, mayGrow);
+                var isHeld = path[t] != Nowhere && _entries[path[t]].Placed < _now;
+                held += isHeld ? 1 : 0;
+                found += isHeld && !isShared ? 1 : 0;
                 places[t] = isHeld || !isShared ? path[t] : Nowhere; // what it shares is put by the sequence before it
             }
             if (held == sequence.Length)
@@ -80,18 +141,44 @@ public sealed class PrefixCache : IDisposable
         return (prefixes, found);
     }
 
-    private int PlaceOf(int before, int token, bool mayGrow)
+    private int PlaceOf(int before, int token, int position, bool mayGrow)
     {
         if (before == Nowhere)
             return Nowhere;
         if (_places.TryGetValue((before, token), out var place))
+        {
+            _entries[place] = _entries[place] with { Used = _now };
             return place;
+        }
         if (!mayGrow || Count == Capacity)
             return Nowhere;
-        place = Count;
+        if (!_free.TryDequeue(out place))
+        {
+            place = _entries.Count;
+            _entries.Add(default);
+        }
+        _entries[place] = new Entry(before, token, position, _now, _now);
         _places.Add((before, token), place);
         return place;
     }
+
+    // A token is used whenever one after it is, so sequences are dropped from their ends. What is in use now stays.
+    private void MakeRoom(int tokens)
+    {
+        var lacking = tokens - (Capacity - Count);
+        if (lacking <= 0)
+            return;
+        int[] places = [.. _places.Values.Where(place => _entries[place].Used < _now)];
+        Array.Sort(Array.ConvertAll(places, place => (_entries[place].Used, -_entries[place].Position)), places);
+        // In order, because places that follow each other are read together.
+        foreach (var place in places.Take(Math.Max(lacking, Capacity / DroppedPart)).Order())
+        {
+            _places.Remove((_entries[place].Before, _entries[place].Token));
+            _free.Enqueue(place);
+        }
+    }
+
+    private readonly record struct Entry(int Before, int Token, int Position, long Placed, long Used);
 }
 
 /// <summary>What a <see cref="PrefixCache"/> has of a sequence.</summary>

@@ -17,22 +17,19 @@ internal sealed class BatchRunner(ModelHostOptions options, HostDevice device, M
     // A caller is small beside one who has so many times as many samples under way.
     private const int SmallShare = 8;
 
+    // Tokens of prompts that a CPU's worker reads before others get their turn.
+    private const int ShortPiece = 64, LongPiece = 256;
+
     // All other work waits for a slice, and a large batch on a CPU takes seconds for each token.
     private static readonly TimeSpan LongestSlice = TimeSpan.FromSeconds(1);
 
     private TimeSpan _owed; // to small callers
     private int _sliceTokens = options.SliceTokens;
 
-    // What the model that was read last has read, until weights may change or another model is read.
-    private (HostedModel Model, PrefixCache Cache)? _prefixes;
-
     /// <summary>Among which batches are divided.</summary>
     public WorkerPool Workers { get; } = new(device.Workers);
 
     private ProductTeam Team => field ??= new(Workers.Count, Workers.Run, time);
-
-    /// <summary>Tokens that are held of what was read last.</summary>
-    public int HeldTokens => _prefixes?.Cache.Count ?? 0;
 
     /// <summary>What is in generation or waits for room.</summary>
     public IEnumerable<GenerationJob> Jobs => Enumerable.Range(0, Workers.Count).SelectMany(LanesOf).SelectMany(lane => lane.Jobs);
@@ -106,8 +103,9 @@ internal sealed class BatchRunner(ModelHostOptions options, HostDevice device, M
         if (reading.Work[0] is JudgeWork)
             Read([.. reading.Work.Cast<JudgeWork>()], p => p.Ids, JudgeTokens.Probabilities);
         else if (reading.Work[0] is GradeWork)
-            // Each response is graded once, and the cache has no hidden states for its log-probability.
-            Read([.. reading.Work.Cast<GradeWork>()], p => p.Ids, (model, prompts, _) => GradeTokens.Read(model, prompts), caches: false);
+            // The cache has no hidden states for a response's log-probability.
+            Read([.. reading.Work.Cast<GradeWork>()], p => p.Ids, GradeTokens.Read,
+                caches: reading.Work.Cast<GradeWork>().All(work => work.Items.All(p => p.Scored.Equals(default))));
         else
             Read([.. reading.Work.Cast<RewardWork>()], s => s.Ids(), ScalarReadings.Rewards);
     }
@@ -156,9 +154,7 @@ internal sealed class BatchRunner(ModelHostOptions options, HostDevice device, M
             if (!work.OnlyReads)
             {
                 store.ReleasePacked();
-                // Its memory stays: the system would hand it out anew for each step, page by page, which took up to half of the judging's
-                // time.
-                _prefixes?.Cache.Clear();
+                store.Prefixes?.Clear();
             }
             using var scope = Ops.Scope();
             work.Run();
@@ -169,15 +165,7 @@ internal sealed class BatchRunner(ModelHostOptions options, HostDevice device, M
         {
             work.Fail(Told(e, work.Kind, work.Model));
         }
-        if (_prefixes is { } held && store.TryFind(held.Model.Id) != held.Model)
-            ReleasePrefixes();
-    }
-
-    /// <summary>Lets go of what is held of what was read last.</summary>
-    public void ReleasePrefixes()
-    {
-        _prefixes?.Cache.Dispose();
-        _prefixes = null;
+        store.Prefixes?.KeepOnlyFor(store.Models.Select(hosted => hosted.Model.Config));
     }
 
     /// <summary>Ends the workers.</summary>
@@ -193,16 +181,26 @@ internal sealed class BatchRunner(ModelHostOptions options, HostDevice device, M
         return [.. loads.Where(load => load.Value * SmallShare <= largest).Select(load => load.Key)];
     }
 
+    // Prompts are read in pieces while somebody waits for a reply, and in short ones while a reply is being written.
+    private int? PieceTokens()
+    {
+        var watched = Jobs.Where(job => job.Request.Watcher is not null && !job.IsAbandoned).ToList();
+        if (watched.Count == 0)
+            return null;
+        return watched.Exists(job => job.HasDrawn) ? ShortPiece : LongPiece;
+    }
+
     // Spare places let callers in where a batch has taken all others. Returns the number of tokens sampled.
     private long Advance(IReadOnlySet<string>? callers, int spare)
     {
         var (started, sampled) = (time.GetTimestamp(), new long[Workers.Count]);
         var maxActive = (int)Math.Min((long)options.MaxActiveSequences + spare, int.MaxValue);
+        var piece = PieceTokens();
         void Work(int worker)
         {
             foreach (var lane in LanesOf(worker))
                 sampled[worker] += lane.Run(callers is null ? _sliceTokens : options.SliceTokens, maxActive,
-                    (e, policy) => Told(e, WorkKind.Sampling, policy.Id), callers);
+                    (e, policy) => Told(e, WorkKind.Sampling, policy.Id), callers, piece);
         }
         int[] rows = [.. store.Models.SelectMany(model => model.Lanes).Select(lane => lane.Active > 0 ? lane.Active : lane.Load)];
         if (Workers.Count > 1 && Array.TrueForAll(rows, count => count <= ProductTeam.FewRows))
@@ -224,7 +222,8 @@ internal sealed class BatchRunner(ModelHostOptions options, HostDevice device, M
             var items = work.SelectMany(w => w.Items).ToList();
             ReadOnlyMemory<int>[] sequences = [.. items.Select(i => (ReadOnlyMemory<int>)ids(i))];
             var (hosted, order) = (store.Find(work[0].Model), new PrefixOrder(sequences));
-            var prefixes = caches && PrefixesOf(hosted) is { } cache ? new CachedPrefixes(cache, cache.Place(sequences, order)) : null;
+            var prefixes = caches && store.Prefixes?.Of(hosted.Model.Config) is { } cache
+                ? new CachedPrefixes(cache, cache.Place(hosted.Model, sequences, order)) : null;
             var results = ReadShared(hosted.Model, items, prefixes is null ? order : order.With(prefixes.Of), prefixes, read);
             meter.AddJudged(items.Count, order.Lengths.Sum());
             var at = 0;
@@ -238,7 +237,7 @@ internal sealed class BatchRunner(ModelHostOptions options, HostDevice device, M
         catch (Exception e)
 #pragma warning restore CA1031
         {
-            ReleasePrefixes(); // some of what was placed may not have been computed
+            store.Prefixes?.Release(); // some of what was placed may not have been computed
             var told = Told(e, WorkKind.Judging, work[0].Model);
             work.ForEach(w => w.Fail(told));
         }
@@ -261,19 +260,6 @@ internal sealed class BatchRunner(ModelHostOptions options, HostDevice device, M
             }
         });
         return results;
-    }
-
-    // On a CPU a row has the same bits whatever is held of its sequence; on a GPU results would depend on what was read before.
-    private PrefixCache? PrefixesOf(HostedModel hosted)
-    {
-        if (!device.IsCpu)
-            return null;
-        if (_prefixes is not { } held || held.Model != hosted)
-        {
-            ReleasePrefixes();
-            _prefixes = held = (hosted, new PrefixCache(hosted.Model.Config, options.PrefixCacheBytes));
-        }
-        return held.Cache;
     }
 
     private void Simulate(double? speed, long tokens, long started)

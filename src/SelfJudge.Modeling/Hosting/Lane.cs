@@ -21,6 +21,9 @@ internal sealed class Lane(DecoderModel model, int maxForwardTokens, CacheBudget
     /// <inheritdoc cref="GenerationEngine.DrawsOnHost"/>
     public bool DrawsOnHost { get; set; }
 
+    /// <summary>Where it keeps what it has read and written; null if nowhere.</summary>
+    public HostPrefixes? Prefixes { get; init; }
+
     /// <summary>Sequences in generation.</summary>
     public int Active => _engine?.Active ?? 0;
 
@@ -52,7 +55,9 @@ internal sealed class Lane(DecoderModel model, int maxForwardTokens, CacheBudget
     /// lane's jobs, as it is <paramref name="told"/>, not the host. Returns the number of tokens sampled.
     /// </summary>
     /// <param name="callers">Whose jobs alone advance, ahead of those that wait; null is everybody's.</param>
-    public long Run(int tokens, int maxActive, Func<Exception, JobPolicy, Exception> told, IReadOnlySet<string>? callers = null)
+    /// <param name="piece">So many tokens of prompts are read on a CPU between two steps; null is all.</param>
+    public long Run(int tokens, int maxActive, Func<Exception, JobPolicy, Exception> told, IReadOnlySet<string>? callers = null,
+        int? piece = null)
     {
         if (IsEmpty)
             return 0;
@@ -60,11 +65,19 @@ internal sealed class Lane(DecoderModel model, int maxForwardTokens, CacheBudget
             _waiting = new(_waiting.OrderBy(job => !callers.Contains(job.Request.Caller)));
         try
         {
-            _engine ??= new GenerationEngine(model, maxForwardTokens) { Graphs = graphs, DrawsOnHost = DrawsOnHost };
+            _engine ??= new GenerationEngine(model, maxForwardTokens)
+            {
+                Graphs = graphs,
+                DrawsOnHost = DrawsOnHost,
+                Prefixes = Prefixes is null ? null : () => Prefixes.Of(model.Config),
+            };
             var before = _engine.SampledTokens;
-            for (var i = 0; i < tokens && !IsEmpty; i += _engine.Step(callers, tokens - i))
+            // While a prompt is half read, the host looks for new requests after every piece.
+            var isRead = true;
+            for (var i = 0; i < tokens && !IsEmpty && isRead; i += _engine.Step(callers, tokens - i))
             {
                 Admit(maxActive, callers);
+                isRead = _engine.Read(callers, piece);
                 // Only a sequence whose limit is beyond all memory gets there, and it runs alone.
                 if (_engine.Active == 1 && _engine.Longest > TokensIn(_claimed))
                     _running.Last(j => !j.Result.IsCompleted).Fail(TooLong("a prompt and its unfinished answer", _engine.Longest));
@@ -148,7 +161,7 @@ internal sealed class Lane(DecoderModel model, int maxForwardTokens, CacheBudget
         if (admitted.Count == 0)
             return;
         _engine.Decoder.ExpectedBlocks = _claimed / BlockBytes;
-        _engine.AdmitSamples(admitted);
+        _engine.Seat(admitted);
     }
 
     private bool TryClaim(long blocks)

@@ -70,8 +70,8 @@ public sealed class ModelHost : IModelHost, IDisposable
 
     internal ModelStore Store { get; }
 
-    /// <summary>Tokens that are held of what was read last.</summary>
-    internal int HeldTokens => _runner.HeldTokens;
+    /// <summary>Tokens whose keys and values are kept.</summary>
+    internal int HeldTokens => Store.Prefixes?.Count ?? 0;
 
     public ModelDescription DescriptionOf(string model) => Find(model).Description;
 
@@ -256,7 +256,6 @@ public sealed class ModelHost : IModelHost, IDisposable
                 Run(step);
         lock (_gate)
             _scheduler.FailAll(new ObjectDisposedException(nameof(ModelHost), $"model host {Name} is stopping"));
-        _runner.ReleasePrefixes();
         Store.Dispose();
     }
 

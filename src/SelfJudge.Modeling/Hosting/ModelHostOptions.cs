@@ -52,6 +52,8 @@ public static class WeightDtypes
 /// <summary>How a model host uses its device.</summary>
 public sealed record ModelHostOptions
 {
+    private readonly long? _prefixCacheBytes;
+
     public string Name { get; init; } = "host-0";
 
     /// <summary><c>cpu</c>, or <c>cuda:N</c>.</summary>
@@ -80,8 +82,13 @@ public sealed record ModelHostOptions
     /// </summary>
     public int MaxForwardTokens { get => field > 0 ? field : Device == TorchDevices.Cpu ? 1024 : 8192; init; }
 
-    /// <summary>Memory on a CPU for keys and values of what was read last, from which sequences that begin like it go on.</summary>
-    public long PrefixCacheBytes { get; init; } = 64 << 20;
+    /// <summary>
+    /// Memory on a CPU for keys and values of earlier sequences, from which those that begin alike go on. Unless it is set, a host that
+    /// trains nothing takes more: enough for 32,768 tokens, within an eighth of the free memory.
+    /// </summary>
+    public long PrefixCacheBytes { get => _prefixCacheBytes ?? 64 << 20; init => _prefixCacheBytes = value; }
+
+    internal bool StatesPrefixCacheBytes => _prefixCacheBytes is not null;
 
     /// <summary>Memory for the keys and values of all that is generated at once. Null: on a CPU, half of what is free when generation
     /// begins.</summary>

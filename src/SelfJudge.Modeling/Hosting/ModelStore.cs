@@ -31,6 +31,10 @@ internal sealed class ModelStore(ModelHostOptions options, HostDevice device, Ti
     /// <summary>Ids of the loaded models, in order.</summary>
     public IReadOnlyList<string> Ids => [.. _models.Keys.Order(StringComparer.Ordinal)];
 
+    /// <summary>What the models have read. Null on a GPU, where results would depend on what was read before.</summary>
+    public HostPrefixes? Prefixes =>
+        device.IsCpu ? LazyInitializer.EnsureInitialized(ref field, () => new(options, () => Models.Any(m => m.Training is not null))) : null;
+
     /// <summary>The loaded models.</summary>
     public ICollection<HostedModel> Models => _models.Values;
 
@@ -148,6 +152,7 @@ internal sealed class ModelStore(ModelHostOptions options, HostDevice device, Ti
     public void Dispose()
     {
         ReleasePacked();
+        Prefixes?.Release();
         foreach (var model in _models.Values)
             model.Dispose();
         _models.Clear();
@@ -236,7 +241,7 @@ internal sealed class ModelStore(ModelHostOptions options, HostDevice device, Ti
         var model = new DecoderModel(weights.Weights, adapter, device.Kernels);
         var encoder = new PromptEncoder(tokenizer, dialogue, config.MaxPositionEmbeddings);
         return new HostedModel(id, weights, adapter, model, encoder, device.Workers,
-            decoder => new Lane(decoder, options.MaxForwardTokens, _cacheBudget, device.Graphs))
+            decoder => new Lane(decoder, options.MaxForwardTokens, _cacheBudget, device.Graphs) { Prefixes = Prefixes })
         {
             HasValueHead = head == ScalarHead.Value,
         };

@@ -33,6 +33,9 @@ internal sealed class ActiveSample(GenerationJob job, int index, DecoderConfig c
     public int Limit { get; } =
         (int)Math.Min(config.MaxPositionEmbeddings, (long)job.Request.Prompt.Length + job.Request.Options.MaxNewTokens);
 
+    /// <summary>Its tokens with the prompt's.</summary>
+    public int[] Tokens => [.. Request.Prompt, .. _ids];
+
     public int Last => _ids.Count > 0 ? _ids[^1] : Request.Prompt[^1];
 
     /// <summary>How many of the most likely tokens it is to be told at each position.</summary>
@@ -44,6 +47,7 @@ internal sealed class ActiveSample(GenerationJob job, int index, DecoderConfig c
     /// <summary>Appends a token, and hands the sample to its job if that ends it.</summary>
     public void Add(int token, float logProb, IReadOnlyList<ScoredToken> alternatives)
     {
+        job.HasDrawn = true;
         _ids.Add(token);
         _logProbs.Add(logProb);
         FinishReason? finish = config.EosTokenIds.Contains(token) ? FinishReason.Stop : Length < Limit ? null : FinishReason.Length;

@@ -1,9 +1,5 @@
 using SelfJudge.Modeling.Decoders;
-using SelfJudge.Modeling.Learning;
 using SelfJudge.Modeling.Tensors;
-using SelfJudge.Modeling.Workers;
-using SelfJudge.Preferences.Sampling;
-using static TorchSharp.torch;
 
 namespace SelfJudge.Modeling.Sampling;
 
@@ -13,9 +9,6 @@ namespace SelfJudge.Modeling.Sampling;
 /// </summary>
 public sealed class GenerationEngine(DecoderModel model, int maxPrefillTokens) : IDisposable
 {
-    private const int ScoredRows = 96;
-
-    private readonly TokenSampler _sampler = new();
     private readonly List<ActiveSample> _samples = [];
 
     /// <summary>Sequences that are being generated.</summary>
@@ -30,8 +23,12 @@ public sealed class GenerationEngine(DecoderModel model, int maxPrefillTokens) :
     /// <summary>Whether tokens are drawn on the host even on a GPU, as samples with a chooser need it.</summary>
     internal bool DrawsOnHost { get; init; }
 
+    /// <summary>Gives the cache in which sequences outlive their samples; null if there is none.</summary>
+    internal Func<PrefixCache>? Prefixes { get; init; }
+
     internal IBatchDecoder Decoder =>
-        field ??= model.DecodesByScript && !DrawsOnHost ? new ScriptedDecoder(model, Graphs) : new PagedDecoder(model);
+        field ??= model.DecodesByScript && !DrawsOnHost ? new ScriptedDecoder(model, Graphs)
+            : new PagedDecoder(model, model.Kernels.AreForGpu ? null : Prefixes);
 
     /// <summary>The job of each sequence that is being generated.</summary>
     internal IEnumerable<GenerationJob> Jobs => _samples.Select(sample => sample.Job);
@@ -39,12 +36,17 @@ public sealed class GenerationEngine(DecoderModel model, int maxPrefillTokens) :
     /// <summary>Tokens that the cache holds of the longest sequence after the next step.</summary>
     internal int Longest => _samples.Max(sample => sample.Length);
 
+    private PromptReader Reader => field ??= new PromptReader(model, Decoder, maxPrefillTokens);
+
+    private long DrawnTokens => _samples.Sum(sample => (long)sample.Count);
+
     /// <summary>Takes jobs in and draws the first token of every sample.</summary>
     public void Admit(IReadOnlyList<GenerationJob> jobs, long policyVersion)
     {
         foreach (var job in jobs)
             job.Policy = new(model, Version: policyVersion);
-        AdmitSamples([.. jobs.Select(job => (job, Range.All))]);
+        Seat([.. jobs.Select(job => (job, Range.All))]);
+        Read(null, null);
     }
 
     /// <summary>Extends every sequence by one token; drops those that nobody waits for.</summary>
@@ -52,9 +54,9 @@ public sealed class GenerationEngine(DecoderModel model, int maxPrefillTokens) :
 
     public void Dispose() => Decoder.Dispose();
 
-    /// <summary>As <see cref="Admit"/>, for some of the samples of each job. If the model decodes by a script, their policies may
-    /// be any adapters on its weights.</summary>
-    internal void AdmitSamples(IReadOnlyList<(GenerationJob Job, Range Samples)> jobs)
+    /// <summary>Takes in some of the samples of each job, without reading their prompts. If the model decodes by a script, their policies
+    /// may be any adapters on its weights.</summary>
+    internal void Seat(IReadOnlyList<(GenerationJob Job, Range Samples)> jobs)
     {
         if (jobs.Count == 0)
             return;
@@ -64,15 +66,18 @@ public sealed class GenerationEngine(DecoderModel model, int maxPrefillTokens) :
             throw new InvalidOperationException("this engine draws on the device, so a request with a chooser must go to a model host");
         Decoder.Seat(all);
         _samples.AddRange(all.SelectMany(samples => samples));
-        foreach (var chunk in Enumerable.Range(0, all.Length).GroupBy(i => all[i][0].Model)
-            .SelectMany(alike => WorkShares.Batches([.. alike], i => all[i][0].Length, maxPrefillTokens)))
-        {
-            using var scope = Ops.Scope();
-            var prompts = Array.ConvertAll(chunk, i => all[i]);
-            Decoder.DrawFirst(prompts, model.Logits(Prefill(prompts)));
-        }
-        SampledTokens += all.Sum(samples => samples.Length);
+        foreach (var samples in all)
+            Reader.Add(samples);
+    }
+
+    /// <summary>Reads seated prompts, as <see cref="PromptReader.Read"/> does.</summary>
+    internal bool Read(IReadOnlySet<string>? callers, int? piece)
+    {
+        var before = DrawnTokens;
+        var isRead = Reader.Read(callers, piece);
+        SampledTokens += DrawnTokens - before;
         RemoveFinished();
+        return isRead;
     }
 
     /// <summary>As <see cref="Step()"/>, by up to <paramref name="most"/> tokens. Returns by how many, and at least 1.</summary>
@@ -80,12 +85,12 @@ public sealed class GenerationEngine(DecoderModel model, int maxPrefillTokens) :
     internal int Step(IReadOnlySet<string>? callers, int most)
     {
         RemoveAbandoned();
-        var samples = callers is null ? _samples : _samples.FindAll(sample => callers.Contains(sample.Request.Caller));
+        var samples = _samples.FindAll(sample => sample.Count > 0 && callers?.Contains(sample.Request.Caller) != false);
         if (samples.Count == 0)
             return 1;
-        var before = _samples.Sum(sample => (long)sample.Count);
+        var before = DrawnTokens;
         var steps = Decoder.Extend(samples, most);
-        SampledTokens += _samples.Sum(sample => (long)sample.Count) - before;
+        SampledTokens += DrawnTokens - before;
         RemoveFinished();
         return steps;
     }
@@ -100,36 +105,6 @@ public sealed class GenerationEngine(DecoderModel model, int maxPrefillTokens) :
                 sample.IsDone = true;
             }
         RemoveFinished();
-    }
-
-    // The hidden state [prompts, D] of each prompt's last token.
-    private Tensor Prefill(ActiveSample[][] prompts)
-    {
-        var requests = Array.ConvertAll(prompts, samples => samples[0].Request);
-        var batch = PackedBatch.Of(Array.ConvertAll(requests, request => (ReadOnlyMemory<int>)request.Prompt));
-        var last = ScalarReadings.LastRows(batch);
-        if (!Array.Exists(requests, request => request.Watcher is { ScoresPrompt: true }))
-            return Decoder.Prefill(prompts, batch, last);
-        var hidden = Decoder.Prefill(prompts, batch, null);
-        foreach (var (request, start) in requests.Zip(batch.Offsets))
-            if (request.Watcher is { ScoresPrompt: true } watcher)
-                watcher.Read(Score(request.Prompt, hidden.narrow(0, start, request.Prompt.Length), watcher.Alternatives));
-        return Ops.Rows(hidden, Ops.FromArray(last, hidden.device));
-    }
-
-    // A prompt's tokens from the second on, a block of logits at a time.
-    private List<ScoredToken> Score(int[] prompt, Tensor hidden, int alternatives)
-    {
-        var (scored, vocabulary) = (new List<ScoredToken>(), model.Config.VocabSize);
-        for (var start = 0; start < prompt.Length - 1; start += ScoredRows)
-        {
-            using var scope = Ops.Scope();
-            var rows = Math.Min(ScoredRows, prompt.Length - 1 - start);
-            var logits = Ops.Floats(Ops.ToHost(model.Logits(hidden.narrow(0, start, rows))));
-            for (var i = 0; i < rows; i++)
-                scored.Add(_sampler.Score(logits.Slice(i * vocabulary, vocabulary), prompt[start + i + 1], alternatives));
-        }
-        return scored;
     }
 
     private void RemoveFinished()

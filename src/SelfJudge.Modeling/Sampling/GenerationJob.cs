@@ -53,6 +53,9 @@ public sealed class GenerationJob(SamplePrompt request, CancellationToken cancel
     /// <summary>Set by whatever takes the job in.</summary>
     internal JobPolicy Policy { get => field ?? throw new InvalidOperationException("the job has not been taken in"); set; }
 
+    /// <summary>Whether its prompt is read and its samples have begun.</summary>
+    internal bool HasDrawn { get; set; }
+
     internal ActivityContext Trace { get; } = Activity.Current?.Context ?? default;
 
     public void Finish(int sample, SampledSequence sequence)

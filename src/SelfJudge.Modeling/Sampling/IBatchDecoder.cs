@@ -21,7 +21,11 @@ internal interface IBatchDecoder : IDisposable
     /// <summary>Gives the samples of each prompt their slots.</summary>
     void Seat(IReadOnlyList<ActiveSample[]> prompts);
 
-    /// <summary>Reads seated prompts of one model, and returns the hidden states of the rows that are named, or of all.</summary>
+    /// <summary>Fills a seated prompt's slot from a cache, and returns how many tokens the slot then has. At least two are left.</summary>
+    int Recall(ActiveSample first) => 0;
+
+    /// <summary>Reads seated prompts of one model, or on a CPU their next pieces, and returns the hidden states of the rows that are
+    /// named, or of all.</summary>
     Tensor Prefill(IReadOnlyList<ActiveSample[]> prompts, PackedBatch batch, int[]? rows);
 
     /// <summary>Draws the first token of each sample from its prompt's row of logits.</summary>

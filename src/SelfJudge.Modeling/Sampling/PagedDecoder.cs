@@ -1,5 +1,6 @@
 using SelfJudge.Modeling.Decoders;
 using SelfJudge.Modeling.Kernels;
+using SelfJudge.Modeling.Kernels.Cpu;
 using SelfJudge.Modeling.Tensors;
 using SelfJudge.Preferences.Sampling;
 using static TorchSharp.torch;
@@ -7,8 +8,12 @@ using static TorchSharp.torch;
 namespace SelfJudge.Modeling.Sampling;
 
 /// <summary>Decodes one token at a time through the model's kernels and a cache of blocks, and draws on the host.</summary>
-internal sealed class PagedDecoder(DecoderModel model) : IBatchDecoder
+/// <param name="prefixes">Gives the cache in which sequences outlive their samples; null if there is none.</param>
+internal sealed class PagedDecoder(DecoderModel model, Func<PrefixCache>? prefixes = null) : IBatchDecoder
 {
+    // Less than this is not worth keeping.
+    private const int FewestKept = CachedLayer.BlockTokens;
+
     private readonly KvCache _cache = new(model.Config, model.Weights.Buffer.Flat.device, model.Kernels);
     private readonly TokenSampler _sampler = new();
     private readonly Dictionary<ActiveSample, Reservation> _reservations = [];
@@ -33,11 +38,23 @@ internal sealed class PagedDecoder(DecoderModel model) : IBatchDecoder
         }
     }
 
+    public int Recall(ActiveSample first)
+    {
+        // A single token would be computed as a decoded one is, which may change its last bits.
+        if (first.Request.Prompt.Length >= FewestKept)
+            prefixes?.Invoke().Recall(model, first.Request.Prompt.AsSpan(..^2), _cache, first.Slot);
+        return _cache.Length(first.Slot);
+    }
+
     public Tensor Prefill(IReadOnlyList<ActiveSample[]> prompts, PackedBatch batch, int[]? rows)
     {
         var hidden = model.Hidden(batch, _cache, [.. prompts.Select(samples => samples[0].Slot)], rows);
         foreach (var samples in prompts)
-            _cache.Fork(samples[0].Slot, Array.ConvertAll(samples[1..], sample => sample.Slot));
+        {
+            Keep(samples[0]);
+            if (_cache.Length(samples[0].Slot) == samples[0].Length)
+                _cache.Fork(samples[0].Slot, Array.ConvertAll(samples[1..], sample => sample.Slot));
+        }
         return hidden;
     }
 
@@ -63,12 +80,24 @@ internal sealed class PagedDecoder(DecoderModel model) : IBatchDecoder
 
     public void Release(ActiveSample sample)
     {
+        // A reply is read again, by its judge or in the next turn of its chat. Training's samples are read by other models.
+        if (sample is { Count: > 1, Request.Watcher: not null } && DecodesAsItReads(sample.Length))
+            Keep(sample);
         _cache.GiveBack(sample.Slot);
         _reservations.Remove(sample, out var reservation);
         Need = new(Need.Blocks - reservation!.EndSample());
     }
 
     public void Dispose() => _cache.Dispose();
+
+    private void Keep(ActiveSample sample)
+    {
+        if (_cache.Length(sample.Slot) is >= FewestKept and var length)
+            prefixes?.Invoke().Keep(model, sample.Tokens.AsSpan(0, length), _cache, sample.Slot);
+    }
+
+    private bool DecodesAsItReads(int tokens) =>
+        PagedAttention.DecodesAsItReads(model.Config.Heads with { Window = model.Config.SlidingWindow }, tokens);
 
     private void Draw(ActiveSample sample, ReadOnlySpan<float> logits, int row)
     {

@@ -11,6 +11,9 @@ public abstract class SampleWatcher
     /// <summary>Whether it is told the prompt's tokens too. That costs the logits of every position of the prompt.</summary>
     public bool ScoresPrompt { get; init; }
 
+    /// <summary>How many of the prompt's tokens were taken from a cache. It is set before any token is drawn.</summary>
+    public int CachedTokens { get; internal set; }
+
     /// <summary>Is told the prompt's tokens from the second on, before any token is drawn: nothing predicts the first.</summary>
     public virtual void Read(IReadOnlyList<ScoredToken> prompt)
     {

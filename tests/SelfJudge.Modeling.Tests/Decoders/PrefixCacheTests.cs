@@ -50,13 +50,13 @@ public sealed class PrefixCacheTests
         });
 
     [Fact]
-    public void A_full_cache_begins_anew_where_little_of_a_reading_is_held_and_stays_where_much_is()
+    public void A_full_cache_drops_the_end_of_what_was_used_longest_ago()
     {
-        using var cache = new PrefixCache(TestModels.Config(), 10 * TokenBytes);
-        Read(cache, [[1, 2, 3, 4, 5, 6, 7, 8]]);
-        Assert.Equal([8, 10], [Read(cache, [[1, 2, 3, 4, 5, 6, 7, 8, 1, 1, 1]]).Prefixes[0].Held, cache.Count]);
-        Assert.Equal([0, 9], [Read(cache, [[2, 2, 3, 4, 5, 6, 7, 8, 9]]).Prefixes[0].Held, cache.Count]);
-        Assert.Equal(8, Read(cache, [[2, 2, 3, 4, 5, 6, 7, 8, 9]]).Prefixes[0].Held);
+        using var cache = new PrefixCache(TestModels.Config(), 12 * TokenBytes);
+        int Held(params int[] tokens) => Read(cache, [tokens]).Prefixes[0].Held;
+        Assert.Equal([0, 0, 4], [Held(1, 1, 1, 1), Held(2, 2, 2, 2, 2, 2, 2), Held(1, 1, 1, 1, 1)]);
+        Assert.Equal([0, 12], [Held(3, 3, 3, 3), cache.Count]);
+        Assert.Equal([4, 3], [Held(1, 1, 1, 1, 1), Held(2, 2, 2, 2, 2, 2, 2)]);
     }
 
     /// <summary>

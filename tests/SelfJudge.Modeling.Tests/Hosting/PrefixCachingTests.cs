@@ -42,7 +42,7 @@ public sealed class PrefixCachingTests
 
     /// <summary>Distinct tokens after the same ones: six and one of the first reading, one and one more of the second.</summary>
     [Fact]
-    public async Task Held_is_what_the_model_read_last_has_read()
+    public async Task Models_of_one_shape_share_the_cache_and_not_their_tokens()
     {
         using var host = await Host();
         await host.JudgeAsync("base", First, null, default);
@@ -53,7 +53,7 @@ public sealed class PrefixCachingTests
         await host.JudgeAsync("base", Second, null, default);
         Assert.Equal(9, host.HeldTokens);
         await host.JudgeAsync("other", [Prompt(1, 2)], null, default);
-        Assert.Equal(2, host.HeldTokens);
+        Assert.Equal(9 + 2, host.HeldTokens);
     }
 
     /// <summary>A step's snapshot, and the weights for other hosts, are taken between the rounds of the next step's brackets.</summary>
