@@ -4,7 +4,7 @@ using SelfJudge.Bench.Benchmarks;
 using SelfJudge.Bench.Measures;
 
 var soakSteps = Soak.DefaultSteps;
-string? modelFolder = null, ggufFile = null;
+string? modelFolder = null, ggufFile = null, llamaServer = null;
 var grainRounds = GrainsAgainstLoop.DefaultRounds;
 var (interpreter, rehearses) = ("python3", false);
 var (scalePrompts, scaleDevices) = (Scale.DefaultPrompts, Scale.DefaultDevices);
@@ -23,7 +23,9 @@ Benchmark[] benchmarks =
     new(RealModel.Name, "a published model against the limit and llama.cpp", bench => RealModel.Measure(bench, modelFolder!, ggufFile)),
     new(RealTypes.Name, "a published model by the type of its weights", bench => RealTypes.Measure(bench, modelFolder!)),
     new(Pages.Name, "a run while pages follow it, and the page of a large run", Pages.Measure),
-    new(Serving.Name, "requests over HTTP against the model host alone", Serving.Measure),
+    new(Serving.Name, "requests over HTTP against the model host alone, or with --model against llama-server",
+        bench => modelFolder is null ? Serving.Measure(bench)
+            : ServedChats.Measure(modelFolder, llamaServer is null ? null : (llamaServer, ggufFile!))),
     new(Gpu.Name, "a GPU against transformers", _ => Gpu.Measure(interpreter, rehearses)),
     new(Soak.Name, "memory over a long run", _ => Soak.Measure(soakSteps)),
 ];
@@ -74,13 +76,17 @@ devices.Validators.Add(result =>
     if (result.GetValueOrDefault<int>() is < 2 or > 10_000)
         result.AddError("--devices: must be from 2 to 10000");
 });
-var model = new Option<DirectoryInfo>("--model") { Description = $"The Hugging Face folder of {RealModel.Name} and {RealTypes.Name}." };
+var model = new Option<DirectoryInfo>("--model")
+{
+    Description = $"The Hugging Face folder of {RealModel.Name}, {RealTypes.Name} and {Serving.Name}."
+};
+var peer = new Option<FileInfo>("--llama-server") { Description = $"The program that {Serving.Name} is compared with. It needs --gguf." };
 var gguf = new Option<FileInfo>("--gguf") { Description = "The same model for llama.cpp, not quantized." };
 var once = new Option<bool>("--once") { Description = "One round of grains: enough to compare the losses, too few to time them." };
 var gpu = new Option<bool>("--gpu") { Description = $"Short for --only {Gpu.Name}." };
 var rehearse = new Option<bool>("--rehearse") { Description = $"Runs {Gpu.Name} on the CPU with a tiny model, to check that it works." };
 var root = new RootCommand("Benchmarks of SelfJudge.Actors: every figure a ratio measured in this run.") { only, steps, prompts, devices,
-    once, gpu, rehearse, python, model.AcceptExistingOnly(), gguf.AcceptExistingOnly(), output };
+    once, gpu, rehearse, python, model.AcceptExistingOnly(), gguf.AcceptExistingOnly(), peer.AcceptExistingOnly(), output };
 root.SetAction(async (parse, cancellation) =>
 {
     (soakSteps, interpreter, rehearses) = (parse.GetValue(steps), parse.GetValue(python)!, parse.GetValue(rehearse));
@@ -91,8 +97,11 @@ root.SetAction(async (parse, cancellation) =>
         : benchmarks.Where(b => b.Name is not (Soak.Name or Scale.Name or Pages.Name or Serving.Name or AgainstPyTorch.Name
             or RealModel.Name or RealTypes.Name or Gpu.Name));
     (modelFolder, ggufFile) = (parse.GetValue(model)?.FullName, parse.GetValue(gguf)?.FullName);
+    llamaServer = parse.GetValue(peer)?.FullName;
     try
     {
+        if (llamaServer is not null && (modelFolder is null || ggufFile is null))
+            throw new NotAvailableException("--llama-server needs --model FOLDER and --gguf FILE");
         if (modelFolder is null && chosen.FirstOrDefault(b => b.Name is RealModel.Name or RealTypes.Name) is { } real)
             throw new NotAvailableException($"{real.Name} needs --model FOLDER");
         if (chosen.Any(b => b.Name == AgainstPyTorch.Name))

@@ -24,10 +24,10 @@ internal static class ChatCommand
         steering.AddTo(command);
         command.SetAction(async (parse, cancellation) =>
         {
-            var resolved = model.Resolve(parse);
+            var resolved = steering.Configured(parse, model.Resolve(parse));
             var settings = sampling.Resolve(parse, resolved.Sampling);
             var encoder = Encoder(resolved);
-            var steered = steering.Resolve(parse);
+            var steered = steering.Resolve(parse, resolved);
             await using var loaded = await model.Open(parse, resolved);
             loaded.Steering = steered;
             var turns = new List<Turn>();

@@ -21,11 +21,11 @@ internal static class GenerateCommand
         command.SetAction(async (parse, cancellation) =>
         {
             Turn[] turns = [new(Role.User, prompt.Of(parse))];
-            var resolved = model.Resolve(parse);
+            var resolved = steering.Configured(parse, model.Resolve(parse));
             var settings = sampling.Resolve(parse, resolved.Sampling);
             if (resolved.CutPrompts([turns], settings.MaxNewTokens).Count > 0)
                 await Console.Error.WriteLineAsync("warning: the prompt is too long for the model and loses its beginning");
-            var steered = steering.Resolve(parse);
+            var steered = steering.Resolve(parse, resolved);
             await using var loaded = await model.Open(parse, resolved);
             loaded.Steering = steered;
             try

@@ -46,6 +46,7 @@ internal sealed class ServeCommand
     {
         Description = "A folder that keeps every chat and its answers, so that /v1/feedback can rate them. 'align --data' learns from it.",
     };
+    private readonly Option<bool> _config = SteeringOptions.GenerationConfigOption();
     private readonly GraderOption _graders = new("A reward function that decides tournaments, in place of the model.");
     private readonly ServingOptions _limits = new();
     private readonly ClusterChoice _cluster = new();
@@ -57,7 +58,7 @@ internal sealed class ServeCommand
         var command = new Command("serve", "Answer over HTTP in OpenAI's protocol, with single samples or tournaments.")
         {
             own._model, own._name, own._adapters, own._samples, own._listen, own._key, own._origins, own._template, own._judgeTemplate,
-            own._graders.Option, own._keep,
+            own._graders.Option, own._keep, own._config,
         };
         own._limits.AddTo(command);
         own._cluster.AddTo(command);
@@ -116,6 +117,7 @@ internal sealed class ServeCommand
         {
             Samples = parse.GetValue(_samples),
             Graders = graders,
+            UsesGenerationConfig = parse.GetValue(_config),
             Template = parse.GetValue(_template),
             JudgeTemplate = parse.GetValue(_judgeTemplate),
         };

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using SelfJudge.Abstractions;
 using SelfJudge.Answering;
+using SelfJudge.Answering.Models;
 using SelfJudge.CommandLine;
 using SelfJudge.Preferences.Grammars;
 
@@ -14,16 +15,24 @@ internal sealed class SteeringOptions
     private readonly Option<double?> _repetition = Number("--repetition-penalty", nameof(ReplySteering.RepetitionPenalty));
     private readonly Option<double?> _minP = Number("--min-p", nameof(ReplySteering.MinP));
     private readonly Option<string?> _schema = new("--json-schema") { Description = "The file of a JSON schema that answers must fit." };
+    private readonly Option<bool> _config = GenerationConfigOption();
 
-    public void AddTo(Command command) => Array.ForEach<Option>([_frequency, _presence, _repetition, _minP, _schema], command.Add);
+    public static Option<bool> GenerationConfigOption() => new("--generation-config") { Description = GenerationConfig.Meaning };
+
+    public void AddTo(Command command) =>
+        Array.ForEach<Option>([_frequency, _presence, _repetition, _minP, _schema, _config], command.Add);
+
+    /// <summary>The model, with its authors' settings if they are asked for.</summary>
+    public SubmittedModel Configured(ParseResult parse, SubmittedModel model) =>
+        parse.GetValue(_config) ? GenerationConfig.AppliedTo(model) : model;
 
     /// <exception cref="UserError">The schema is not there, or cannot be enforced.</exception>
-    public ReplySteering? Resolve(ParseResult parse) => new ReplySteering
+    public ReplySteering? Resolve(ParseResult parse, SubmittedModel model) => new ReplySteering
     {
         FrequencyPenalty = parse.GetValue(_frequency) ?? 0,
         PresencePenalty = parse.GetValue(_presence) ?? 0,
-        RepetitionPenalty = parse.GetValue(_repetition) ?? 1,
-        MinP = parse.GetValue(_minP) ?? 0,
+        RepetitionPenalty = parse.GetValue(_repetition) ?? model.Steering?.RepetitionPenalty ?? 1,
+        MinP = parse.GetValue(_minP) ?? model.Steering?.MinP ?? 0,
         JsonSchema = parse.GetValue(_schema) is { } file ? SchemaIn(file) : null,
     }.Checked();
 

@@ -35,6 +35,10 @@ public sealed record ReplyRequest(
     /// <summary>The most log-probabilities that the echoes of all replies may have together. More are refused.</summary>
     [Id(9)]
     public int? MostEchoed { get; init; }
+
+    /// <summary>Special tokens that are written out, because they mark thoughts or calls of tools. All others have no text.</summary>
+    [Id(10)]
+    public IReadOnlyList<string> Spelled { get; init; } = [];
 }
 
 /// <summary>A dialogue, a text or token ids.</summary>
@@ -70,7 +74,12 @@ public sealed record ReplyPiece([property: Id(0)] int Sample, [property: Id(1)] 
 /// <param name="Ids">The prompt, and all that was sampled, with any end token or stop text.</param>
 /// <param name="LogProb">Of all that was sampled, in nats.</param>
 [GenerateSerializer, Immutable, Alias("sj.ReplyEnd")]
-public sealed record ReplyEnd([property: Id(0)] FinishReason Finish, [property: Id(1)] ResponseIds Ids, [property: Id(2)] double LogProb);
+public sealed record ReplyEnd([property: Id(0)] FinishReason Finish, [property: Id(1)] ResponseIds Ids, [property: Id(2)] double LogProb)
+{
+    /// <summary>How many of the prompt's tokens came from the prefix cache.</summary>
+    [Id(3)]
+    public int CachedTokens { get; init; }
+}
 
 /// <summary>A token of a reply.</summary>
 /// <param name="Bytes">Its UTF-8 bytes, which may be part of a character. A special token has those of its name.</param>

@@ -31,6 +31,14 @@ public sealed record ReplySteering
     [Id(6)]
     public string? JsonSchema { get; init; }
 
+    /// <summary>What stands before the JSON, as in the call of a tool.</summary>
+    [Id(7)]
+    public string JsonOpening { get; init; } = "";
+
+    /// <summary>What stands behind the JSON.</summary>
+    [Id(8)]
+    public string JsonClosing { get; init; } = "";
+
     /// <summary>Itself, or null if it changes nothing, so that the faster usual draw is taken.</summary>
     /// <exception cref="ArgumentException">A value is out of range.</exception>
     public ReplySteering? Checked() => SettingKeys.FindProblem(this) is { } problem ? throw new ArgumentException(problem)

@@ -15,15 +15,28 @@ public record struct TurnSurrogate([property: Id(0)] Role Role, [property: Id(1)
 {
     [Id(2)]
     public string? Row { get; set; }
+
+    [Id(3)]
+    public string? ToolJson { get; set; }
+
+    [Id(4)]
+    public string? VariablesJson { get; set; }
 }
 
 /// <summary>Turns a <see cref="Turn"/> into the form that travels, and back.</summary>
 [RegisterConverter]
 public sealed class TurnConverter : IConverter<Turn, TurnSurrogate>
 {
-    public Turn ConvertFromSurrogate(in TurnSurrogate surrogate) => new(surrogate.Role, surrogate.Content) { Row = surrogate.Row };
+    public Turn ConvertFromSurrogate(in TurnSurrogate surrogate) =>
+        new(surrogate.Role, surrogate.Content)
+        {
+            Row = surrogate.Row,
+            ToolJson = surrogate.ToolJson,
+            VariablesJson = surrogate.VariablesJson,
+        };
 
-    public TurnSurrogate ConvertToSurrogate(in Turn value) => new(value.Role, value.Content) { Row = value.Row };
+    public TurnSurrogate ConvertToSurrogate(in Turn value) =>
+        new(value.Role, value.Content) { Row = value.Row, ToolJson = value.ToolJson, VariablesJson = value.VariablesJson };
 }
 
 /// <summary>A cohort as it travels.</summary>

@@ -79,9 +79,11 @@ public sealed class ChatTemplate
                 size += text.Value.Length;
                 return text;
             case IReadOnlyDictionary<string, object?> items:
+                return ValueOf(items.Select(item => KeyValuePair.Create((MarkedText)item.Key, item.Value)), ref size);
+            case IEnumerable<KeyValuePair<MarkedText, object?>> items:
                 var mapping = new Mapping();
                 foreach (var (name, item) in items)
-                    mapping[(MarkedText)name] = ValueOf(item, ref size);
+                    mapping[name] = ValueOf(item, ref size);
                 return mapping;
             case IEnumerable items:
                 var list = new List<object?>();

@@ -85,6 +85,9 @@ public sealed class ServeTests : IDisposable
         Assert.Matches("^(data: {.*}\n\n)+data: \\[DONE]\n\n$", await Run("curl", "-sSN", "--noproxy", "*", "-H",
             "Authorization: Bearer sesame", "--json",
             """{"model": "llama", "prompt": "the dog", "stream": true}""", $"{address}/completions"));
+        await using var calling = ConsoleProcess.Start(Programs.DotNet, _folder.Path, ["exec", Programs.Client, "serve", "--model",
+            TestData.Path("llama"), "--template", TestData.Path("tool-list.jinja"), "--listen", "127.0.0.1:0"]);
+        await Run("node", "tools.mjs", await AddressOf(calling));
     }
 
     [Fact(Explicit = true)]

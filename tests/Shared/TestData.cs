@@ -23,6 +23,8 @@ internal static class TestData
     }
 
     /// <summary>The folder of the solution.</summary>
-    public static string RepositoryRoot([CallerFilePath] string here = "") =>
+    public static string RepositoryRoot() => TwoAboveThisFile();
+
+    private static string TwoAboveThisFile([CallerFilePath] string here = "") =>
         System.IO.Path.GetFullPath(System.IO.Path.Combine(System.IO.Path.GetDirectoryName(here)!, "..", ".."));
 }

@@ -30,6 +30,9 @@ internal sealed record SubmittedModel(string Name, IReadOnlyList<ModelReference>
     /// <summary>What those graders are, so that a file is not continued with others of the same names.</summary>
     public string GradersText { get; init; } = "";
 
+    /// <summary>The penalties that its replies get unless others are asked for; null if none.</summary>
+    public ReplySteering? Steering { get; init; }
+
     public string Id => Chain[^1].Id;
 
     public string JudgeId => Graders ?? Id;

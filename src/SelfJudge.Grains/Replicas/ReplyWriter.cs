@@ -13,6 +13,7 @@ internal sealed class ReplyWriter : SampleWatcher
     private readonly TextTokenizer _tokenizer;
     private readonly Action<ReplyPiece> _write;
     private readonly Draft?[] _drafts;
+    private readonly SpelledTokens _spelled;
     private IReadOnlyList<ScoredToken> _scoredPrompt = [];
     private List<ReplyToken>? _echoed; // the same for all samples
 
@@ -22,6 +23,7 @@ internal sealed class ReplyWriter : SampleWatcher
     {
         (_request, _tokenizer, _write, _drafts) = (request, encoder.Tokenizer, write, new Draft?[request.Seeds.Count]);
         (Alternatives, ScoresPrompt) = (request.Alternatives ?? 0, request is { Echoes: true, Alternatives: not null });
+        _spelled = new SpelledTokens(request, _tokenizer);
         var (turns, text, ids) = request.Prompt;
         Prompt = ids ?? (turns is null ? encoder.Encode([new(text, IsControl: true)], begin: true)
             : encoder.EncodeBegun(request.CutsPrompt ? encoder.Ending(turns) : turns, text));
@@ -48,16 +50,18 @@ internal sealed class ReplyWriter : SampleWatcher
         draft.Ids.Add(token.Id);
         draft.LogProb += token.LogProb;
         IReadOnlyList<ReplyToken> tokens = _request.Alternatives is null ? [] : [Described(token, draft.Characters)];
-        var text = draft.Held + draft.Feed(token.Id) + (finish is null ? "" : draft.Decoder.Finish());
+        var text = draft.Held + draft.Feed(token.Id, _spelled.NameOf(token.Id)) + (finish is null ? "" : draft.Decoder.Finish());
         var stop = _request.Stop.Select(s => text.IndexOf(s, StringComparison.Ordinal)).Where(at => at >= 0).Min(at => (int?)at);
         finish = stop is null ? finish : FinishReason.Stop;
         var shown = stop ?? (finish is null ? text.Length - Undecided(text) : text.Length);
         draft.Held = text[shown..];
         if (shown > 0 || tokens.Count > 0 || finish is not null)
-            _write(new ReplyPiece(sample, text[..shown], tokens,
-                finish is { } reason ? new ReplyEnd(reason, new ResponseIds(Prompt, [.. draft.Ids]), draft.LogProb) : null));
+            _write(new ReplyPiece(sample, text[..shown], tokens, finish is { } reason ? End(draft, reason) : null));
         return stop is not null;
     }
+
+    private ReplyEnd End(Draft draft, FinishReason reason) =>
+        new(reason, new ResponseIds(Prompt, [.. draft.Ids]), draft.LogProb) { CachedTokens = CachedTokens };
 
     private Draft Begin(int sample)
     {
@@ -119,9 +123,9 @@ internal sealed class ReplyWriter : SampleWatcher
         public string Held { get; set; } = "";
         public int Characters { get; set; }
 
-        public string Feed(int id)
+        public string Feed(int id, string? name)
         {
-            var text = decoder.Feed(id);
+            var text = name ?? decoder.Feed(id);
             Characters += CodePoints(text);
             return text;
         }

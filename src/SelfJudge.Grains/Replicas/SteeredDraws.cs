@@ -15,7 +15,7 @@ internal sealed class SteeredDraws
     private readonly TokenSampler _sampler = new();
     private readonly ReplySteering _steering;
     private readonly SamplingOptions _options;
-    private readonly TextTokenizer _tokenizer;
+    private readonly SpelledTokens _spelled;
     private readonly HashSet<int> _ends, _prompt;
     private readonly GrammarState? _start;
     private readonly float[] _logits;
@@ -25,14 +25,15 @@ internal sealed class SteeredDraws
     {
         _steering = request.Steering!;
         _options = request.Sampling;
-        _tokenizer = tokenizer;
+        _spelled = new SpelledTokens(request, tokenizer);
         _ends = [.. config.EosTokenIds.Where(id => (uint)id < config.VocabSize)];
         _prompt = [.. prompt.Where(id => (uint)id < config.VocabSize)];
         _logits = new float[config.VocabSize];
         if (_steering.LogitBias?.Keys.Any(id => (uint)id >= config.VocabSize) == true)
             throw new ArgumentException($"logit_bias: the model's token ids are 0 to {config.VocabSize - 1}");
         if (_steering.JsonSchema is { } schema)
-            _start = JsonGrammar.Start(schema).After(Encoding.UTF8.GetBytes(request.Prompt.Turns is null ? "" : request.Prompt.Text))
+            _start = JsonGrammar.Start(schema, _steering.JsonOpening, _steering.JsonClosing)
+                .After(Encoding.UTF8.GetBytes(request.Prompt.Turns is null ? "" : request.Prompt.Text))
                 ?? throw new ArgumentException("the answer that the messages begin does not fit the format");
     }
 
@@ -63,9 +64,9 @@ internal sealed class SteeredDraws
         return _sampler.Draw(_logits, _options, uniform).Token;
     }
 
-    // Special tokens have no text, and would let the model stand still.
+    // Most special tokens have no text, and would let the model stand still.
     private bool Allows(GrammarState state, int id) =>
-        _tokenizer.BytesOf(id) is { Length: > 0 } bytes && !_ends.Contains(id) ? state.After(bytes.Span) is not null
+        _spelled.BytesOf(id) is { Length: > 0 } bytes && !_ends.Contains(id) ? state.After(bytes) is not null
             : state.IsComplete && _ends.Contains(id);
 
     private sealed class Chooser(SteeredDraws draws) : ITokenChooser
@@ -90,7 +91,7 @@ internal sealed class SteeredDraws
             if (token is { } chosen)
             {
                 _counts[chosen] = _counts.GetValueOrDefault(chosen) + 1;
-                _state = _state?.After(draws._tokenizer.BytesOf(chosen).Span);
+                _state = _state?.After(draws._spelled.BytesOf(chosen));
             }
             return token;
         }

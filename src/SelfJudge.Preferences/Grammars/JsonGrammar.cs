@@ -40,13 +40,16 @@ public sealed class JsonGrammar
     private JsonGrammar(JsonElement root) => _root = root;
 
     /// <summary>The state before the first byte.</summary>
+    /// <param name="opening">Text that stands before the value, as <paramref name="closing"/> stands behind it.</param>
     /// <exception cref="ArgumentException">The schema is not well formed, or has a keyword that is not enforced.</exception>
-    public static GrammarState Start(string schema)
+    public static GrammarState Start(string schema, string opening = "", string closing = "")
     {
         try
         {
             var grammar = new JsonGrammar(JsonElement.Parse(schema));
-            var start = JsonSyntax.Rule(end => grammar._syntax.Space(grammar.Referred("#", end)));
+            var syntax = grammar._syntax;
+            var start = JsonSyntax.Rule(end => syntax.Literal(opening,
+                syntax.Space(grammar.Referred("#", closing.Length == 0 ? end : syntax.Space(syntax.Literal(closing, end))))));
             while (grammar._unbuilt.TryDequeue(out var next))
                 next.Rule.Next.Add(JsonSyntax.Rule(end => grammar.Value(next.Schema, end)));
             return GrammarState.Start(start);

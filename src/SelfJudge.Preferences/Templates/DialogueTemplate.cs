@@ -18,6 +18,9 @@ public sealed record Turn(Role Role, string Content)
 
     /// <summary>The turn as JSON, where it is a tool's or calls one. Only a chat template can write such a turn.</summary>
     internal string? ToolJson { get; init; }
+
+    /// <summary>A JSON object of further variables for a chat template, such as <c>tools</c>. Only a dialogue's first turn has it.</summary>
+    internal string? VariablesJson { get; init; }
 }
 
 /// <summary>A dialogue template that has a text for each kind of turn.</summary>

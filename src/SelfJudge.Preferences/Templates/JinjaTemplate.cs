@@ -137,13 +137,16 @@ public sealed class JinjaTemplate(string name, string source) : IDialogueTemplat
         }).ToList();
         variables["add_generation_prompt"] = turns is not [.., { Role: Role.Assistant }];
         variables["tools"] = variables["documents"] = null;
+        if (turns is [{ VariablesJson: { } json }, ..])
+            foreach (var variable in JsonElement.Parse(json).EnumerateObject())
+                variables[variable.Name] = ValueOf(variable.Value);
         return Named(name, () => _template.Render(variables, Now));
     }
 
     private static object? ValueOf(JsonElement json) => json.ValueKind switch
     {
-        JsonValueKind.Object => json.EnumerateObject().GroupBy(p => p.Name).ToDictionary(g => g.Key,
-            g => g.Key == "role" && $"{g.Last().Value}" is ("tool" or "assistant") and var role ? role : ValueOf(g.Last().Value)),
+        JsonValueKind.Object => json.EnumerateObject().GroupBy(p => p.Name).Select(g => KeyValuePair.Create(MarkedText.Content(g.Key),
+            g.Key == "role" && $"{g.Last().Value}" is ("tool" or "assistant") and var role ? role : ValueOf(g.Last().Value))).ToList(),
         JsonValueKind.Array => json.EnumerateArray().Select(ValueOf).ToList(),
         JsonValueKind.String => MarkedText.Content(json.GetString()!),
         JsonValueKind.Number => json.TryGetInt64(out var whole) ? (object)whole : json.GetDouble(),

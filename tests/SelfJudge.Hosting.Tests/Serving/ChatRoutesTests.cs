@@ -182,7 +182,7 @@ public sealed class ChatRoutesTests(ServingSilo silo) : IClassFixture<ServingSil
     [InlineData("\"model\": \"llama\", \"typical_p\": 0.5, HI", 400, "typical_p:")]
     [InlineData("\"model\": \"llama\", \"logit_bias\": {\"512\": 1}, HI", 400, "token ids are 0 to 511")]
     [InlineData("\"model\": \"llama\", \"logit_bias\": {\"dog\": 1}, HI", 400, "logit_bias:")]
-    [InlineData("\"model\": \"llama\", \"tools\": [{}], \"tool_choice\": \"auto\", HI", 400, "tools:")]
+    [InlineData("\"model\": \"llama\", \"tools\": [{}], \"tool_choice\": \"auto\", HI", 400, "tools[0]:")]
     [InlineData("\"model\": \"llama\", \"messages\": [{\"role\": \"user\", \"content\": \"\\ud83d\"}]", 400, "not valid Unicode")]
     [InlineData("\"model\": ", 400, "model:")]
     public async Task A_bad_request_gets_an_error_in_OpenAIs_shape(string keys, int status, string message)

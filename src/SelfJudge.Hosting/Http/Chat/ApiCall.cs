@@ -5,6 +5,7 @@ using Microsoft.AspNetCore.Http;
 using SelfJudge.Abstractions;
 using SelfJudge.Answering.Answers;
 using SelfJudge.Answering.Replies;
+using SelfJudge.Answering.Tools;
 
 namespace SelfJudge.Hosting;
 
@@ -28,14 +29,17 @@ internal sealed class ApiCall(HttpContext http, ServedModels models, RequestTele
         return (client, samples, usual);
     }
 
+    public ChatFormat FormatOf(ModelClient client) => models.FormatOf(client.Model);
+
     /// <summary>Counts the tokens of a request, for its client and for the metrics.</summary>
     /// <param name="prompts">The whole samples of each prompt, the losers of tournaments included.</param>
     public Usage Count(IEnumerable<IEnumerable<ReplyPiece>> prompts)
     {
-        var ids = prompts.Select(samples => samples.Select(s => s.End?.Ids).OfType<ResponseIds>().ToList()).ToList();
-        var (input, output) = (ids.Sum(own => own[0].Prompt.Length), ids.Sum(own => own.Sum(s => s.Response.Length)));
+        var ends = prompts.Select(samples => samples.Select(s => s.End).OfType<ReplyEnd>().ToList()).ToList();
+        var input = ends.Sum(own => own[0].Ids.Prompt.Length);
+        var output = ends.Sum(own => own.Sum(end => end.Ids.Response.Length));
         telemetry?.Tokens = (input, output);
-        return new Usage(input, output, input + output);
+        return new Usage(input, output, input + output, new(ends.Sum(own => own.Min(end => end.CachedTokens))));
     }
 
     public Task Answer<T>(T response) => http.Response.WriteAsJsonAsync(response, PromptResult.Json, cancellation);

@@ -2,12 +2,13 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using SelfJudge.Abstractions;
+using SelfJudge.Answering.Tools;
 using SelfJudge.Preferences.Templates;
 
 namespace SelfJudge.Hosting;
 
 /// <summary>A request for the next message of a chat. A last message of the assistant's is continued.</summary>
-internal sealed record ChatCompletionRequest : SamplingRequest
+internal sealed record ChatCompletionRequest : DialogueRequest
 {
     public required IReadOnlyList<RequestMessage?> Messages { get; init; }
 
@@ -31,26 +32,48 @@ internal sealed record ChatCompletionRequest : SamplingRequest
 internal sealed record TournamentOptions(int? Samples = null, bool? Bracket = null);
 
 /// <summary>A turn of a dialogue.</summary>
-/// <param name="Role">system, developer, user or assistant.</param>
+/// <param name="Role">system, developer, user, assistant or tool.</param>
 /// <param name="Content">A text, or a list of parts of the type text.</param>
+/// <param name="ToolCallId">The call whose result a tool's message is.</param>
+/// <param name="ReasoningContent">The thoughts before calls of tools. Other thoughts are not read again.</param>
 [JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Skip)]
-internal sealed record RequestMessage(string Role = "", JsonElement? Content = null, JsonElement? ToolCalls = null)
+internal sealed record RequestMessage(string Role = "", JsonElement? Content = null, IReadOnlyList<MessageCall?>? ToolCalls = null,
+    string? ToolCallId = null, string? ReasoningContent = null)
 {
-    public static List<Turn> TurnsOf(IEnumerable<RequestMessage?> messages) => [.. messages.Select((message, i) => new Turn(
-        Roles.Find(message?.Role is "developer" ? "system" : message?.Role ?? "")
-            ?? throw ApiException.Invalid($"messages[{i}].role", $"must be {Roles.Known}"),
-        message!.Text($"messages[{i}].content")))];
+    public static List<Turn> TurnsOf(IEnumerable<RequestMessage?> messages) =>
+        [.. messages.Select((message, i) => (message ?? new()).ToTurn($"messages[{i}]"))];
+
+    private Turn ToTurn(string key) => this switch
+    {
+        { Role: "tool" } => ToolTurns.Result(ToolCallId ?? "", Text($"{key}.content")),
+        { Role: "assistant", ToolCalls: [_, ..] } => Calling(key),
+        _ => new Turn(Roles.Find(Role is "developer" ? "system" : Role ?? "")
+            ?? throw ApiException.Invalid($"{key}.role", $"must be tool, {Roles.Known}"), Text($"{key}.content")),
+    };
+
+    private Turn Calling(string key)
+    {
+        var wrong = ApiException.Invalid($"{key}.tool_calls", "each call has a function with a name, and its arguments as a text of JSON");
+        try
+        {
+            return ToolTurns.Calling(Text($"{key}.content"), ReasoningContent, [.. ToolCalls!.Select(call =>
+                call?.Function is { Name: { } name, Arguments: { } json } ? (call.Id ?? "", new ToolCall(name, json)) : throw wrong)]);
+        }
+        catch (Exception e) when (e is JsonException or InvalidOperationException)
+        {
+            throw wrong;
+        }
+    }
 
     private string Text(string key)
     {
-        var callsTools = ToolCalls is { ValueKind: JsonValueKind.Array } calls && calls.GetArrayLength() > 0;
         // OpenAI's own answers have no content when they are empty, and clients send them back so.
-        if (Content is null && Role == "assistant" && !callsTools)
+        if (Content is null && Role == "assistant")
             return "";
         var texts = Content is { ValueKind: JsonValueKind.Array } parts ? parts.EnumerateArray().Select(TextOfPart).ToList()
             : [Content ?? default];
-        if (callsTools || texts.Exists(text => text.ValueKind != JsonValueKind.String))
-            throw ApiException.Invalid(key, "must be text; images and tool calls are not supported");
+        if (texts.Exists(text => text.ValueKind != JsonValueKind.String))
+            throw ApiException.Invalid(key, "must be text; images are not supported");
         return string.Join('\n', texts.Select(text => SamplingRequest.TextOf(text)
             ?? throw ApiException.Invalid(key, "is not valid Unicode; perhaps it was cut in the middle of a character")));
     }
@@ -58,6 +81,20 @@ internal sealed record RequestMessage(string Role = "", JsonElement? Content = n
     private static JsonElement TextOfPart(JsonElement part) =>
         part.ValueKind == JsonValueKind.Object && part.TryGetProperty("text", out var text) ? text : default;
 }
+
+/// <summary>A call of a tool.</summary>
+[JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Skip)]
+internal sealed record MessageCall(string? Id = null, string? Type = null, CalledFunction? Function = null)
+{
+    /// <summary>In a stream, its place among the answer's calls.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? Index { get; init; }
+}
+
+/// <summary>The function of a call.</summary>
+/// <param name="Arguments">A JSON object, as text.</param>
+[JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Skip)]
+internal sealed record CalledFunction(string? Name = null, string? Arguments = null);
 
 /// <summary>The answer to a chat, or one event of its stream.</summary>
 internal sealed record ChatCompletion(string Id, string Object, long Created, string Model, IReadOnlyList<ChatChoice> Choices,
@@ -79,7 +116,23 @@ internal sealed record ChatChoice(int Index, ChatLogprobs? Logprobs, string? Fin
 }
 
 /// <summary>What the model says. In a stream, each choice opens with an event that has the role and no text.</summary>
-internal sealed record AnswerMessage([property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] string? Role, string Content);
+internal sealed record AnswerMessage([property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] string? Role, string? Content)
+{
+    /// <summary>The thoughts of a model that thinks aloud.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? ReasoningContent { get; init; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<MessageCall>? ToolCalls { get; init; }
+
+    /// <param name="role">Null in a stream.</param>
+    public static AnswerMessage Of(string? role, ReplyParts parts) => new(role, parts is { Text: "", Calls.Count: > 0 } ? null : parts.Text)
+    {
+        ReasoningContent = parts.Thoughts is "" ? null : parts.Thoughts,
+        ToolCalls = parts.Calls.Count == 0 ? null : [.. parts.Calls.Select((call, i) =>
+            new MessageCall(ChatSetup.NewCallId(), "function", new(call.Name, call.Arguments)) { Index = role is null ? i : null })],
+    };
+}
 
 /// <summary>The sampled tokens, with an end token if there was one.</summary>
 internal sealed record ChatLogprobs(IReadOnlyList<TokenLogprob> Content);

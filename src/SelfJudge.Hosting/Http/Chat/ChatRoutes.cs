@@ -1,6 +1,8 @@
 using SelfJudge.Abstractions;
 using SelfJudge.Answering.Answers;
 using SelfJudge.Answering.Replies;
+using SelfJudge.Answering.Tools;
+using SelfJudge.Preferences.Sampling;
 
 namespace SelfJudge.Hosting;
 
@@ -20,27 +22,29 @@ internal static class ChatRoutes
         var samples = SamplingRequest.Within("self_judge.samples", named ?? request.SelfJudge?.Samples ?? usual, 1,
             ServeOptions.MostSamples);
         var choices = request.Choices(samples);
-        var prompt = ChatTurns.PromptOf(RequestMessage.TurnsOf(request.Messages));
+        var setup = new ChatSetup(request, RequestMessage.TurnsOf(request.Messages), call.FormatOf(model));
         var maxTokens = SamplingRequest.Within(request.MaxCompletionTokens is null ? "max_tokens" : "max_completion_tokens",
             request.MaxCompletionTokens ?? request.MaxTokens ?? model.Model.Sampling.MaxNewTokens, 1, 1 << 20);
         ReplyRequest Asking(int count, int part) =>
-            request.Asking(model, prompt, count, maxTokens, part) with { Alternatives = request.Alternatives() };
+            setup.Prepare(request.Asking(model, setup.Prompt, count, maxTokens, part)) with { Alternatives = request.Alternatives() };
 
         if (samples > 1 || request.SelfJudge?.Bracket == true)
         {
             var contests = await Task.WhenAll(Enumerable.Range(0, choices).Select(i => model.Best(Asking(samples, i), call.Cancellation)));
-            await Write(call, request, contests.Select((best, i) => best.Champion with { Sample = i }).ToAsyncEnumerable(), contests);
+            var champions = contests.Select((best, i) => best.Champion with { Sample = i });
+            await Write(call, request, setup, champions.ToAsyncEnumerable(), contests);
         }
         else if (request.Stream == true)
-            await Write(call, request, model.Stream(Asking(choices, 0), call.Cancellation), []);
+            await Write(call, request, setup, model.Stream(Asking(choices, 0), call.Cancellation), []);
         else
-            await Write(call, request, (await model.Reply(Asking(choices, 0), call.Cancellation)).ToAsyncEnumerable(), []);
+            await Write(call, request, setup, (await model.Reply(Asking(choices, 0), call.Cancellation)).ToAsyncEnumerable(), []);
     }
 
-    private static async Task Write(ApiCall call, ChatCompletionRequest request, IAsyncEnumerable<ReplyPiece> pieces, BestOfN[] contests)
+    private static async Task Write(ApiCall call, ChatCompletionRequest request, ChatSetup setup, IAsyncEnumerable<ReplyPiece> pieces,
+        BestOfN[] contests)
     {
         var isStream = request.Stream == true;
-        var begun = new HashSet<int>();
+        var parsers = new Dictionary<int, ReplyParser>();
         var ended = new List<ReplyPiece>();
         var texts = new SortedDictionary<int, string>();
         await foreach (var piece in pieces)
@@ -52,17 +56,17 @@ internal static class ChatRoutes
             if (!isStream)
                 continue;
             // OpenAI's stream helpers count log-probabilities twice if the first event of a choice has any.
-            if (begun.Add(piece.Sample))
+            if (!parsers.ContainsKey(piece.Sample))
                 await call.Send(Response([new ChatChoice(piece.Sample, null, null) { Delta = new(Assistant, "") }], null));
-            await call.Send(Response([Choice(piece) with { Delta = new(null, piece.Text) }], null));
+            await call.Send(Response([Choice(piece)], null));
         }
         var usage = call.Count([contests.Length > 0 ? contests.SelectMany(contest => contest.Samples) : ended]);
-        // An answer that the request had begun is kept whole.
-        if (call.Kept is { } kept && ChatTurns.PromptOf(RequestMessage.TurnsOf(request.Messages)) is { Turns: { } turns } prompt)
+        // An answer that the request had begun is kept whole. Training data has no place for tools.
+        if (call.Kept is { } kept && setup is { HasTools: false, Prompt: { Turns: { } turns } prompt })
             kept.Keep($"chatcmpl-{call.Id}", new KeptChat(PromptTurn.Of(turns), [.. texts.Values.Select(text => prompt.Text + text)]));
         if (!isStream)
         {
-            await call.Answer(Response([.. ended.Select(piece => Choice(piece) with { Message = new(Assistant, piece.Text) })], usage));
+            await call.Answer(Response([.. ended.Select(Choice)], usage));
             return;
         }
         if (request.StreamOptions?.IncludeUsage == true)
@@ -73,12 +77,26 @@ internal static class ChatRoutes
             new($"chatcmpl-{call.Id}", isStream ? "chat.completion.chunk" : "chat.completion", call.Created, request.Model, choices,
                 counted);
 
-        ChatChoice Choice(ReplyPiece piece) => new(piece.Sample,
-            request.Logprobs == true ? new ChatLogprobs([.. piece.Tokens.Select(TokenLogprob.Of)]) : null,
-            piece.End is { } end ? SamplingRequest.NameOf(end.Finish) : null)
+        ChatChoice Choice(ReplyPiece piece)
         {
-            SelfJudge = request.SelfJudge?.Bracket == true && contests[piece.Sample] is var contest
-                ? TournamentResult.Of([.. contest.Samples.Select(sample => sample.Text)], contest.Bracket) : null,
-        };
+            if (!parsers.TryGetValue(piece.Sample, out var parser))
+                parsers[piece.Sample] = parser = setup.NewParser();
+            var parts = parser.Feed(piece.Text, piece.End is not null);
+            var logprobs = request.Logprobs == true ? new ChatLogprobs([.. piece.Tokens.Select(TokenLogprob.Of)]) : null;
+            return new ChatChoice(piece.Sample, logprobs, FinishOf(piece, parts))
+            {
+                Message = isStream ? null : AnswerMessage.Of(Assistant, parts),
+                Delta = isStream ? AnswerMessage.Of(null, parts) : null,
+                SelfJudge = request.SelfJudge?.Bracket == true && contests[piece.Sample] is var contest
+                    ? TournamentResult.Of([.. contest.Samples.Select(sample => sample.Text)], contest.Bracket) : null,
+            };
+        }
     }
+
+    private static string? FinishOf(ReplyPiece piece, ReplyParts parts) => piece.End?.Finish switch
+    {
+        null => null,
+        FinishReason.Stop when parts.Calls.Count > 0 => "tool_calls",
+        { } finish => SamplingRequest.NameOf(finish),
+    };
 }

@@ -6,9 +6,9 @@ using SelfJudge.Preferences.Templates;
 namespace SelfJudge.Hosting;
 
 /// <summary>A request of OpenAI's Responses protocol. Nothing is stored, so it brings the whole dialogue.</summary>
-internal sealed record ResponseRequest : SamplingRequest
+internal sealed record ResponseRequest : DialogueRequest
 {
-    /// <summary>The user's message, or a list of messages.</summary>
+    /// <summary>The user's message, or a list of messages, calls of functions and their outputs.</summary>
     public required JsonElement Input { get; init; }
 
     /// <summary>A system message.</summary>
@@ -26,7 +26,7 @@ internal sealed record ResponseRequest : SamplingRequest
             return [.. system, new Turn(Role.User, text)];
         try
         {
-            var messages = Input.Deserialize<List<RequestMessage?>>(PromptResult.Json) ?? [];
+            var messages = Input.ValueKind == JsonValueKind.Array ? Messages() : throw new JsonException();
             if (messages.TrueForAll(message => message is { Role.Length: > 0 }))
                 return [.. system, .. RequestMessage.TurnsOf(messages)];
         }
@@ -37,6 +37,32 @@ internal sealed record ResponseRequest : SamplingRequest
         throw ApiException.Invalid("input", "give a text, or all messages with role and content. This server stores no responses, so "
             + "set store to false in a client that refers to earlier ones");
     }
+
+    // Calls are items of their own here, and belong to the assistant's message before them in a chat.
+    private List<RequestMessage?> Messages()
+    {
+        var messages = new List<RequestMessage?>();
+        foreach (var json in Input.EnumerateArray())
+            switch (json.Deserialize<InputItem>(PromptResult.Json))
+            {
+                case { Type: "function_call" } item:
+                    if (messages is not [.., { Role: "assistant" }])
+                        messages.Add(new RequestMessage("assistant"));
+                    var call = new MessageCall(item.CallId, "function", new(item.Name, item.Arguments));
+                    messages[^1] = messages[^1]! with { ToolCalls = [.. messages[^1]!.ToolCalls ?? [], call] };
+                    break;
+                case { Type: "function_call_output" } item:
+                    messages.Add(new RequestMessage("tool", item.Output, ToolCallId: item.CallId));
+                    break;
+                case not { Type: "reasoning" }:
+                    messages.Add(json.Deserialize<RequestMessage>(PromptResult.Json));
+                    break;
+            }
+        return messages;
+    }
+
+    private sealed record InputItem(string? Type = null, string? CallId = null, string? Name = null, string? Arguments = null,
+        JsonElement? Output = null);
 }
 
 /// <summary>How the answer is written.</summary>
@@ -46,16 +72,37 @@ internal sealed record TextOptions(OutputFormat? Format = null);
 /// <summary>An answer of the Responses protocol.</summary>
 /// <param name="Status">in_progress, completed, or incomplete if it reached its limit of tokens.</param>
 internal sealed record ModelResponse(string Id, string Object, long CreatedAt, string Model, string Status,
-    IReadOnlyList<OutputMessage> Output, IncompleteDetails? IncompleteDetails, ResponseUsage? Usage);
+    IReadOnlyList<OutputItem> Output, IncompleteDetails? IncompleteDetails, ResponseUsage? Usage);
 
-/// <summary>What the model says.</summary>
-internal sealed record OutputMessage(string Id, string Type, string Role, string Status, IReadOnlyList<OutputText> Content);
+/// <summary>What the model thinks, says or calls.</summary>
+/// <param name="Type">reasoning, message or function_call.</param>
+internal sealed record OutputItem(string Id, string Type, string Status)
+{
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Role { get; init; }
 
-/// <summary>The text of a message.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<OutputText>? Content { get; init; }
+
+    /// <summary>Of thoughts. It is always empty.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? Summary { get; init; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? CallId { get; init; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Name { get; init; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Arguments { get; init; }
+}
+
+/// <summary>The text of a message, or of thoughts.</summary>
 internal sealed record OutputText(string Type, string Text, IReadOnlyList<string> Annotations);
 
 /// <summary>Why an answer is cut short.</summary>
 internal sealed record IncompleteDetails(string Reason);
 
 /// <summary>The tokens of a request. Every sample of a tournament counts.</summary>
-internal sealed record ResponseUsage(int InputTokens, int OutputTokens, int TotalTokens);
+internal sealed record ResponseUsage(int InputTokens, int OutputTokens, int TotalTokens, PromptDetails InputTokensDetails);

@@ -2,7 +2,7 @@ using System.Text;
 using System.Text.Json;
 using SelfJudge.Abstractions;
 using SelfJudge.Answering.Answers;
-using SelfJudge.Answering.Replies;
+using SelfJudge.Answering.Tools;
 using SelfJudge.Preferences.Sampling;
 
 namespace SelfJudge.Hosting;
@@ -11,10 +11,12 @@ namespace SelfJudge.Hosting;
 internal sealed class ResponseRoutes(ApiCall call, ResponseRequest request)
 {
     private const string InProgress = "in_progress", Completed = "completed";
+    private const string Thoughts = "reasoning_text", Said = "output_text";
 
+    private readonly List<OutputItem> _output = [];
+    private readonly StringBuilder _text = new();
+    private string? _open; // the kind of text that is being written
     private int _events;
-
-    private string MessageId => $"msg_{call.Id}";
 
     public static void Map(ApiRoutes routes) => routes.Post<ResponseRequest, ModelResponse>("/v1/responses", "chat",
         "Answer a dialogue in the Responses protocol, without stored state.",
@@ -27,47 +29,103 @@ internal sealed class ResponseRoutes(ApiCall call, ResponseRequest request)
             throw ApiException.Invalid("n", "a response has one answer: use /v1/chat/completions for several");
         var maxTokens = SamplingRequest.Within("max_output_tokens",
             request.MaxOutputTokens ?? request.MaxTokens ?? model.Model.Sampling.MaxNewTokens, 1, 1 << 20);
-        var asked = (request with { ResponseFormat = request.Text?.Format ?? request.ResponseFormat })
-            .Asking(model, ChatTurns.PromptOf(request.Turns()), named ?? usual, maxTokens);
+        var formatted = request with { ResponseFormat = request.Text?.Format ?? request.ResponseFormat };
+        var setup = new ChatSetup(formatted, request.Turns(), call.FormatOf(model));
+        var asked = setup.Prepare(formatted.Asking(model, setup.Prompt, named ?? usual, maxTokens));
         var best = asked.Seeds.Count > 1 ? await model.Best(asked, call.Cancellation) : null;
-        var text = new StringBuilder();
+        var parser = setup.NewParser();
         ReplyPiece? last = null;
         await foreach (var piece in best is null ? model.Stream(asked, call.Cancellation) : new[] { best.Champion }.ToAsyncEnumerable())
         {
             // Not before the first piece, so that a refused request still gets its status.
             if (last is null)
-                await Begin();
+                await Send("created", new { Response = Response(InProgress, null) });
             last = piece;
-            text.Append(piece.Text);
-            await SendOfText("output_text.delta", "delta", piece.Text);
+            await Write(parser.Feed(piece.Text, piece.End is not null));
         }
-        await End($"{text}", last!.End!.Finish == FinishReason.Stop, call.Count([best?.Samples ?? [last]]));
+        await End(last!.End!.Finish == FinishReason.Stop ? Completed : "incomplete", call.Count([best?.Samples ?? [last]]));
     }
 
-    private async Task Begin()
+    private async Task Write(ReplyParts parts)
     {
-        await Send("created", new { Response = Response(InProgress, [], null) });
-        await Send("output_item.added", new { OutputIndex = 0, Item = Message(InProgress, []) });
-        await SendOfText("content_part.added", "part", Part(""));
-    }
-
-    private async Task End(string text, bool isWhole, Usage usage)
-    {
-        var message = Message(isWhole ? Completed : "incomplete", [Part(text)]);
-        var response = Response(message.Status, [message], new(usage.PromptTokens, usage.CompletionTokens, usage.TotalTokens)) with
+        if (parts.Thoughts.Length > 0)
+            await Append(Thoughts, parts.Thoughts);
+        if (parts.Text.Length > 0)
+            await Append(Said, parts.Text);
+        foreach (var made in parts.Calls)
         {
-            IncompleteDetails = isWhole ? null : new("max_output_tokens"),
+            await Close(Completed);
+            await Add(new OutputItem(ItemId("fc"), "function_call", InProgress)
+            {
+                CallId = ChatSetup.NewCallId(),
+                Name = made.Name,
+                Arguments = "",
+            });
+            await SendOfItem("function_call_arguments.delta", "delta", made.Arguments);
+            await SendOfItem("function_call_arguments.done", "arguments", made.Arguments);
+            await Finish(_output[^1] with { Status = Completed, Arguments = made.Arguments });
+        }
+    }
+
+    private async Task Append(string kind, string text)
+    {
+        if (_open != kind)
+        {
+            await Close(Completed);
+            _open = kind;
+            await Add(kind == Said ? new OutputItem(ItemId("msg"), "message", InProgress) { Role = "assistant", Content = [] }
+                : new OutputItem(ItemId("rs"), "reasoning", InProgress) { Summary = [], Content = [] });
+            await SendOfItem("content_part.added", "part", new OutputText(kind, "", []));
+        }
+        _text.Append(text);
+        await SendOfItem($"{kind}.delta", "delta", text);
+    }
+
+    private async Task Close(string status)
+    {
+        if (_open is null)
+            return;
+        var part = new OutputText(_open, $"{_text}", []);
+        _open = null;
+        _text.Clear();
+        await SendOfItem($"{part.Type}.done", "text", part.Text);
+        await SendOfItem("content_part.done", "part", part);
+        await Finish(_output[^1] with { Status = status, Content = [part] });
+    }
+
+    private async Task End(string status, Usage usage)
+    {
+        if (_output.Count == 0)
+            await Append(Said, "");
+        await Close(status);
+        var response = Response(status, new(usage.PromptTokens, usage.CompletionTokens, usage.TotalTokens, usage.PromptTokensDetails)) with
+        {
+            IncompleteDetails = status == Completed ? null : new("max_output_tokens"),
         };
         if (request.Stream != true)
             await call.Answer(response);
-        await SendOfText("output_text.done", "text", text);
-        await SendOfText("content_part.done", "part", Part(text));
-        await Send("output_item.done", new { OutputIndex = 0, Item = message });
-        await Send(message.Status, new { Response = response });
+        await Send(status, new { Response = response });
     }
 
-    private Task SendOfText(string name, string key, object value) => Send(name,
-        new Dictionary<string, object> { ["item_id"] = MessageId, ["output_index"] = 0, ["content_index"] = 0, [key] = value });
+    private Task Add(OutputItem item)
+    {
+        _output.Add(item);
+        return Send("output_item.added", new { OutputIndex = _output.Count - 1, Item = item });
+    }
+
+    private Task Finish(OutputItem item)
+    {
+        _output[^1] = item;
+        return Send("output_item.done", new { OutputIndex = _output.Count - 1, Item = item });
+    }
+
+    private Task SendOfItem(string name, string key, object value) => Send(name, new Dictionary<string, object>
+    {
+        ["item_id"] = _output[^1].Id,
+        ["output_index"] = _output.Count - 1,
+        ["content_index"] = 0,
+        [key] = value,
+    });
 
     // Does nothing unless the request is for a stream.
     private Task Send(string name, object content)
@@ -80,11 +138,8 @@ internal sealed class ResponseRoutes(ApiCall call, ResponseRequest request)
         return call.Send(data, $"response.{name}");
     }
 
-    private ModelResponse Response(string status, IReadOnlyList<OutputMessage> output, ResponseUsage? usage) =>
-        new($"resp_{call.Id}", "response", call.Created, request.Model, status, output, null, usage);
+    private ModelResponse Response(string status, ResponseUsage? usage) =>
+        new($"resp_{call.Id}", "response", call.Created, request.Model, status, _output, null, usage);
 
-    private OutputMessage Message(string status, IReadOnlyList<OutputText> content) =>
-        new(MessageId, "message", "assistant", status, content);
-
-    private static OutputText Part(string text) => new("output_text", text, []);
+    private string ItemId(string kind) => $"{kind}_{call.Id}{_output.Count}";
 }

@@ -14,7 +14,11 @@ namespace SelfJudge.Hosting;
 internal sealed record StreamOptions(bool? IncludeUsage = null);
 
 /// <summary>The tokens of a request. Every sample of a tournament counts, and the judging does not.</summary>
-internal sealed record Usage(int PromptTokens, int CompletionTokens, int TotalTokens);
+internal sealed record Usage(int PromptTokens, int CompletionTokens, int TotalTokens, PromptDetails PromptTokensDetails);
+
+/// <summary>What is known of a request's prompt tokens.</summary>
+/// <param name="CachedTokens">Those that the model had read before, and did not compute again.</param>
+internal sealed record PromptDetails(int CachedTokens);
 
 /// <summary>What requests for chat answers and for completions have in common.</summary>
 internal abstract record SamplingRequest
@@ -124,18 +128,18 @@ internal abstract record SamplingRequest
         return model.Request(prompt, samples, part == 0 ? seed : Seeds.Derive(Seeds.Derive(seed, "choice"), part), sampling) with
         {
             Stop = Stops(),
-            Steering = Steering(),
+            Steering = Steering(model.Model.Steering ?? new()),
         };
     }
 
-    private ReplySteering? Steering()
+    private ReplySteering? Steering(ReplySteering usual)
     {
         var steering = new ReplySteering
         {
             FrequencyPenalty = FrequencyPenalty ?? 0,
             PresencePenalty = PresencePenalty ?? 0,
-            RepetitionPenalty = RepetitionPenalty ?? RepeatPenalty ?? 1,
-            MinP = MinP ?? 0,
+            RepetitionPenalty = RepetitionPenalty ?? RepeatPenalty ?? usual.RepetitionPenalty,
+            MinP = MinP ?? usual.MinP,
             LogitBias = Biases(),
             IgnoreEos = IgnoreEos ?? false,
             JsonSchema = ResponseFormat?.SchemaText(),

@@ -18,6 +18,9 @@ public sealed record ServedModel(string Name, string Model)
     /// <summary>The name or file of a judge template; null is the run's own, or hh-helpful for a model folder.</summary>
     public string? JudgeTemplate { get; init; }
 
+    /// <summary>Whether its <c>generation_config.json</c> gives the sampling settings that a request leaves out.</summary>
+    public bool UsesGenerationConfig { get; init; }
+
     /// <summary>Graders of the silos that decide its tournaments in place of its own judgment.</summary>
     public IReadOnlyList<GraderRecipe> Graders { get; init; } = [];
 }

@@ -4,6 +4,9 @@ using Microsoft.AspNetCore.Http;
 using SelfJudge.Answering;
 using SelfJudge.Answering.Models;
 using SelfJudge.Answering.Replies;
+using SelfJudge.Answering.Tools;
+using SelfJudge.Modeling.Checkpoints;
+using SelfJudge.Modeling.Tokenizers;
 
 namespace SelfJudge.Hosting;
 
@@ -12,6 +15,8 @@ internal sealed class ServedModels : IDisposable
 {
     private readonly OrderedDictionary<string, (SubmittedModel Model, int Samples)> _models = [];
     private readonly ConcurrentDictionary<string, CallMeter> _meters = [];
+    private readonly ConcurrentDictionary<string, PromptEncoder> _encoders = [];
+    private readonly ConcurrentDictionary<string, ChatFormat> _formats = [];
     private volatile Dictionary<string, ModelClient>? _clients;
 
     /// <summary>Finds the models and checks them, without loading any.</summary>
@@ -22,8 +27,7 @@ internal sealed class ServedModels : IDisposable
         Kept = options.Keep is { } folder ? new KeptAnswers(Directory.CreateDirectory(folder).FullName) : null;
         foreach (var served in options.Models)
             if (served.Name.Length == 0 || served.Name.Contains('@') || !_models.TryAdd(served.Name,
-                (NamedModel.Resolve(served.Model, served.Template, served.JudgeTemplate, served.Adapter, null).Uncut()
-                    .GradedBy(served.Graders), served.Samples)))
+                (Resolve(served), served.Samples)))
                 throw new UserError($"'{served.Name}' cannot name a served model: give each one a name of its own, without @");
     }
 
@@ -62,6 +66,9 @@ internal sealed class ServedModels : IDisposable
         try
         {
             await Task.WhenAll(clients.Values.Select(client => client.Open()));
+            // Now, so that the first chat does not wait for it.
+            foreach (var (model, _) in _models.Values)
+                _ = FormatOf(model);
         }
         finally
         {
@@ -83,6 +90,11 @@ internal sealed class ServedModels : IDisposable
         return (parts[0], _clients?[parts[0]] ?? throw StillLoading, samples, served.Samples);
     }
 
+    public PromptEncoder EncoderOf(SubmittedModel model) => _encoders.GetOrAdd(model.Id, _ => ReadEncoder(model));
+
+    public ChatFormat FormatOf(SubmittedModel model) =>
+        _formats.GetOrAdd(model.Id, _ => new ChatFormat(model.Chain[0].Folder is null ? null : ReadEncoder(model).Dialogue));
+
     public BatchModel ForBatch(string name) => new(name, _models[name].Model, _models[name].Samples);
 
     public void Record(string name, TimeSpan latency, bool hasFailed, TimeProvider time) => MeterOf(name, time).Record(latency, hasFailed);
@@ -95,6 +107,16 @@ internal sealed class ServedModels : IDisposable
         foreach (var (_, client) in Interlocked.Exchange(ref _clients, null) ?? [])
             client.Dispose();
     }
+
+    private static SubmittedModel Resolve(ServedModel served)
+    {
+        var model = NamedModel.Resolve(served.Model, served.Template, served.JudgeTemplate, served.Adapter, null).Uncut()
+            .GradedBy(served.Graders);
+        return served.UsesGenerationConfig ? GenerationConfig.AppliedTo(model) : model;
+    }
+
+    private static PromptEncoder ReadEncoder(SubmittedModel model) =>
+        ModelFolder.ReadEncoder(model.Chain[0].Folder!, model.Chain[^1].DialogueTemplate);
 
     private CallMeter MeterOf(string name, TimeProvider time) => _meters.GetOrAdd(name, _ => new CallMeter(name, time));
 }

@@ -1,6 +1,4 @@
-using System.Collections.Concurrent;
 using SelfJudge.Answering.Replies;
-using SelfJudge.Modeling.Checkpoints;
 using SelfJudge.Modeling.Tokenizers;
 
 namespace SelfJudge.Hosting;
@@ -34,18 +32,13 @@ internal sealed record TokenizeResponse(int Count, int MaxModelLen, int[] Tokens
 /// <summary><c>/tokenize</c>, by which clients count tokens and find the ids for <c>logit_bias</c>.</summary>
 internal static class TokenizeRoutes
 {
-    public static void Map(ApiRoutes routes)
-    {
-        var encoders = new ConcurrentDictionary<string, PromptEncoder>();
+    public static void Map(ApiRoutes routes) =>
         routes.Post<TokenizeRequest, TokenizeResponse>("/tokenize", "tokenize", "Turn a text or a dialogue into ids.", (call, request) =>
         {
-            var model = call.Find(request.Model ?? routes.Models.Names.First()).Client.Model;
-            var encoder = encoders.GetOrAdd(model.Id,
-                _ => ModelFolder.ReadEncoder(model.Chain[0].Folder!, model.Chain[^1].DialogueTemplate));
+            var encoder = routes.Models.EncoderOf(call.Find(request.Model ?? routes.Models.Names.First()).Client.Model);
             var ids = IdsOf(request, encoder);
             return call.Answer(new TokenizeResponse(ids.Length, encoder.MaxLength, ids));
         });
-    }
 
     private static int[] IdsOf(TokenizeRequest request, PromptEncoder encoder)
     {

@@ -33,13 +33,10 @@ internal static class UnusedKeys
     public static void Check(IReadOnlyDictionary<string, JsonElement> keys)
     {
         foreach (var (key, value) in keys)
-            if (value.ValueKind != JsonValueKind.Null && !Ignored.Contains(key) && !IsNeutral(key, value) && !IsSwitchedOff(key, keys))
+            if (value.ValueKind != JsonValueKind.Null && !Ignored.Contains(key) && !IsNeutral(key, value))
                 throw ApiException.Invalid(key, "this key, or this value of it, is not supported: leave it out");
     }
 
     private static bool IsNeutral(string key, JsonElement value) =>
         Neutral.TryGetProperty(key, out var values) && values.EnumerateArray().Any(neutral => JsonElement.DeepEquals(neutral, value));
-
-    private static bool IsSwitchedOff(string key, IReadOnlyDictionary<string, JsonElement> keys) =>
-        key == "tools" && keys.TryGetValue("tool_choice", out var choice) && SamplingRequest.TextOf(choice) == "none";
 }
