@@ -22,6 +22,8 @@ Benchmark[] benchmarks =
     new(Scale.Name, "a prompt after many others, and a step on several devices", bench => Scale.Measure(bench, scalePrompts, scaleDevices)),
     new(RealModel.Name, "a published model against the limit and llama.cpp", bench => RealModel.Measure(bench, modelFolder!, ggufFile)),
     new(RealTypes.Name, "a published model by the type of its weights", bench => RealTypes.Measure(bench, modelFolder!)),
+    new(EightBits.Name, "a published model in eight bits against float32 and llama.cpp", bench => EightBits.Measure(bench, modelFolder!)),
+    new(SharedPasses.Name, "a training step that two cores compute together", _ => SharedPasses.Measure(modelFolder!)),
     new(Pages.Name, "a run while pages follow it, and the page of a large run", Pages.Measure),
     new(Serving.Name, "requests over HTTP against the model host alone, or with --model against llama-server",
         bench => modelFolder is null ? Serving.Measure(bench)
@@ -30,6 +32,7 @@ Benchmark[] benchmarks =
     new(Soak.Name, "memory over a long run", _ => Soak.Measure(soakSteps)),
 ];
 
+string[] needingModel = [RealModel.Name, RealTypes.Name, EightBits.Name, SharedPasses.Name];
 var only = new Option<string[]>(
     "--only")
 {
@@ -78,7 +81,7 @@ devices.Validators.Add(result =>
 });
 var model = new Option<DirectoryInfo>("--model")
 {
-    Description = $"The Hugging Face folder of {RealModel.Name}, {RealTypes.Name} and {Serving.Name}."
+    Description = $"The Hugging Face folder of {string.Join(", ", needingModel)} and {Serving.Name}."
 };
 var peer = new Option<FileInfo>("--llama-server") { Description = $"The program that {Serving.Name} is compared with. It needs --gguf." };
 var gguf = new Option<FileInfo>("--gguf") { Description = "The same model for llama.cpp, not quantized." };
@@ -95,14 +98,14 @@ root.SetAction(async (parse, cancellation) =>
     string[] names = [.. parse.GetValue(only) ?? [], .. parse.GetValue(gpu) || rehearses ? [Gpu.Name] : Array.Empty<string>()];
     var chosen = names.Length > 0 ? benchmarks.Where(b => names.Contains(b.Name))
         : benchmarks.Where(b => b.Name is not (Soak.Name or Scale.Name or Pages.Name or Serving.Name or AgainstPyTorch.Name
-            or RealModel.Name or RealTypes.Name or Gpu.Name));
+            or Gpu.Name) && !needingModel.Contains(b.Name));
     (modelFolder, ggufFile) = (parse.GetValue(model)?.FullName, parse.GetValue(gguf)?.FullName);
     llamaServer = parse.GetValue(peer)?.FullName;
     try
     {
         if (llamaServer is not null && (modelFolder is null || ggufFile is null))
             throw new NotAvailableException("--llama-server needs --model FOLDER and --gguf FILE");
-        if (modelFolder is null && chosen.FirstOrDefault(b => b.Name is RealModel.Name or RealTypes.Name) is { } real)
+        if (modelFolder is null && chosen.FirstOrDefault(b => needingModel.Contains(b.Name)) is { } real)
             throw new NotAvailableException($"{real.Name} needs --model FOLDER");
         if (chosen.Any(b => b.Name == AgainstPyTorch.Name))
             await AgainstPyTorch.Check(interpreter);

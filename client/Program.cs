@@ -8,6 +8,7 @@ using SelfJudge.Client.Answer;
 using SelfJudge.Client.Cluster;
 using SelfJudge.Client.Data;
 using SelfJudge.Client.Demo;
+using SelfJudge.Client.Doctor;
 using SelfJudge.Client.Evaluate;
 using SelfJudge.Client.Jobs;
 using SelfJudge.Client.Models;
@@ -18,6 +19,7 @@ using SelfJudge.Client.SharedOptions;
 using SelfJudge.Client.Train;
 using SelfJudge.CommandLine;
 using SelfJudge.Hosting;
+using SelfJudge.Modeling.Hosting;
 using SelfJudge.Preferences.Data;
 using SelfJudge.Preferences.Judging;
 using SelfJudge.Preferences.Recipes;
@@ -30,6 +32,7 @@ var root = new RootCommand("SelfJudge.Actors: align language models by on-policy
     JsftCommand.Create(),
     TrainCommand.Create(),
     PlanCommand.Create(),
+    DoctorCommand.Create(),
     SubmitCommand.Create(),
     CompareCommand.Create(),
     BenchmarkCommand.Evaluate(),
@@ -60,7 +63,7 @@ using var notes = new ConsoleNotes();
 return await CommandLineProgram.Run(root, args, e => e switch
 {
     UserError or ChatEndpointException or GraderException or RecipeException or DataException or IOException
-        or InvalidDataException or UnauthorizedAccessException or ReplyChangedException => e.Message,
+        or InvalidDataException or UnauthorizedAccessException or ReplyChangedException or DeviceFailedException => e.Message,
     OrleansException or TimeoutException and not RegexMatchTimeoutException => $"the cluster no longer answers: {e.Message}",
     _ => null,
 });

@@ -58,5 +58,17 @@ internal sealed class LlamaCpp : IDisposable
         return clock.Elapsed.TotalSeconds;
     }
 
+    /// <summary>The logits after each token of a text.</summary>
+    public float[][] Logits(int[] text)
+    {
+        using var context = _weights.CreateContext(_settings);
+        var batch = new LLamaBatch();
+        foreach (var (at, token) in text.Index())
+            batch.Add(token, at, LLamaSeqId.Zero, logits: true);
+        return context.Decode(batch) is var result and not DecodeResult.Ok
+            ? throw new InvalidOperationException($"llama.cpp did not decode: {result}")
+            : [.. Enumerable.Range(0, text.Length).Select(at => context.NativeHandle.GetLogitsIth(at).ToArray())];
+    }
+
     public void Dispose() => _weights.Dispose();
 }

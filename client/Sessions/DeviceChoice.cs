@@ -10,6 +10,9 @@ internal sealed record DeviceChoice(string Device, WeightDtype Dtype)
 {
     public static DeviceChoice Default { get; } = new(TorchDevices.Cpu, WeightDtype.Auto);
 
+    /// <summary>The cores among which a CPU divides its work.</summary>
+    public int Workers { get; init; } = Environment.ProcessorCount;
+
     /// <summary>Whether an idle host waits a moment for further requests. A server answers a single one sooner without that.</summary>
     public bool GathersBatches { get; init; } = true;
 

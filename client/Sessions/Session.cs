@@ -14,7 +14,7 @@ namespace SelfJudge.Client.Sessions;
 /// <summary>A connection to grains: to a named cluster, or to a silo that this process starts for itself.</summary>
 internal sealed class Session : IAsyncDisposable
 {
-    private static bool _hasToldOfRounding;
+    private static bool _hasToldOfDtype;
 
     private readonly IAsyncDisposable? _silo;
     private readonly IHost? _client;
@@ -98,9 +98,11 @@ internal sealed class Session : IAsyncDisposable
     {
         if (TorchRuntime.Problem is { } problem)
             throw new UserError(problem);
-        if (device.Dtype == WeightDtype.Rounded && !Interlocked.Exchange(ref _hasToldOfRounding, true))
-            Notes.Say($"--dtype rounded: {WeightDtypes.Rounding}");
-        var host = new ModelHostOptions { Name = EmbeddedHost, Device = device.Device, Dtype = device.Dtype };
+        if (WeightDtypes.NoteOn(device.Dtype) is { } note && !Interlocked.Exchange(ref _hasToldOfDtype, true))
+            Notes.Say($"--dtype {$"{device.Dtype}".ToLowerInvariant()}: {note}");
+        if (WeightDtypes.WarningFor(device.Dtype, device.Device) is { } warning && !Interlocked.Exchange(ref _hasToldOfDtype, true))
+            Notes.Say(warning);
+        var host = new ModelHostOptions { Name = EmbeddedHost, Device = device.Device, Dtype = device.Dtype, Workers = device.Workers };
         var server = SelfJudgeServer.Build(new ServerOptions
         {
             Storage = storage,

@@ -4,6 +4,7 @@ using SelfJudge.Client.Sessions;
 using SelfJudge.CommandLine;
 using SelfJudge.Modeling.Hosting;
 using SelfJudge.Modeling.Tensors;
+using SelfJudge.Preferences.Settings;
 
 namespace SelfJudge.Client.SharedOptions;
 
@@ -13,9 +14,16 @@ internal sealed class DeviceOptions
     private readonly Option<string?> _device =
         new("--device") { Description = "The device: cpu (the default), cuda:0 and so on." };
     private readonly Option<string?> _dtype = Options.Choice("--dtype", WeightDtypes.Meaning, Options.NamesOf<WeightDtype>(), null);
+    private readonly Option<int?> _workers = Options.OptionalNumber<int>("--workers",
+        new SettingAttribute("Threads among which a CPU divides a batch. The default is one for each core.")
+        {
+            AtLeast = 1,
+            AtMost = 1024,
+        });
 
     public void AddTo(Command command)
     {
+        command.Add(_workers);
         command.Add(_device);
         command.Add(_dtype);
     }
@@ -28,10 +36,16 @@ internal sealed class DeviceOptions
         if (cluster is not null && (device ?? dtype) is not null)
             throw new UserError($"{(device is null ? $"--dtype {dtype}" : $"--device {device}")} and --cluster contradict each other: each "
                 + $"silo chooses its own device and type; start the silo with these options");
+        var workers = parse.GetValue(_workers);
+        if (cluster is not null && workers is not null)
+            throw new UserError("--workers and --cluster contradict each other: start the silo with this option");
         try
         {
             var resolved = TorchDevices.Resolve(device ?? TorchDevices.Cpu);
-            return new DeviceChoice(resolved, dtype is null ? WeightDtype.Auto : WeightDtypes.Resolve(dtype, resolved));
+            return new DeviceChoice(resolved, dtype is null ? WeightDtype.Auto : WeightDtypes.Resolve(dtype, resolved))
+            {
+                Workers = workers ?? Environment.ProcessorCount,
+            };
         }
         catch (DeviceException e)
         {

@@ -105,7 +105,7 @@ internal static class PlanCommand
             new ModelHostOptions
             {
                 Name = "plan",
-                Dtype = chosen == WeightDtype.Rounded ? chosen : frozen == 2 ? WeightDtype.BFloat16
+                Dtype = WeightDtypes.NoteOn(chosen) is not null ? chosen : frozen == 2 ? WeightDtype.BFloat16
             : WeightDtype.Float32
             });
     }

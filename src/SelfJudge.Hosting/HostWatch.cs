@@ -37,7 +37,8 @@ internal sealed partial class HostWatch(IModelHost host, IGrainFactory grains, I
             var status = host.Status;
             _pulse.Look(status);
             if (_pulse.Hangs && _hung.TrySetResult())
-                LogHung(host.Name, _pulse.Still);
+                LogHung(status.Failure
+                    ?? $"the device of model host {host.Name} hangs: it has work but has made no progress for {_pulse.Still} s");
             if (telling.IsCompleted)
                 telling = Tell(status);
             if (_pulse.IsInDoubt)
@@ -69,9 +70,8 @@ internal sealed partial class HostWatch(IModelHost host, IGrainFactory grains, I
         }
     }
 
-    [LoggerMessage(Level = LogLevel.Error, Message = "the device of model host {Host} hangs: it has work but has made no progress for "
-        + "{Seconds} s")]
-    private partial void LogHung(string host, int seconds);
+    [LoggerMessage(Level = LogLevel.Error, Message = "{Reason}")]
+    private partial void LogHung(string reason);
 
     [LoggerMessage(Level = LogLevel.Debug, Message = "the state of model host {Host} could not be reported to the cluster")]
     private partial void LogUnheard(Exception e, string host);

@@ -69,7 +69,7 @@ internal sealed class HostPool(IGrainFactory grains, IReadOnlyList<ModelReferenc
             }
             // A host that is back has no models. All of them may be away for a moment.
             catch (Exception e) when ((e is OrleansException or UnknownModelException or EnumerationAbortedException
-                || e is UserError && attempt > 0)
+                || e is UserError && attempt > 0 || e is DeviceFailedException && hosts.Count > 1)
                 && TimeProvider.System.GetElapsedTime(since ??= TimeProvider.System.GetTimestamp()) < Patience)
             {
                 await Task.Delay(Pause, cancellation);

@@ -96,7 +96,7 @@ internal sealed class SiloCommand
         if (first != stopped)
         {
             await Console.Error.WriteLineAsync(first == hung
-                ? $"the device of model host {server.Options.ModelHost!.Name} hangs: this silo ends, and others do its work"
+                ? $"the device of model host {server.Options.ModelHost!.Name} hangs or has failed: this silo ends, and others do its work"
                 : WhyForgotten(server.Options));
             Termination.EndNow(CommandLineProgram.Failed);
         }
@@ -144,7 +144,8 @@ internal sealed class SiloCommand
 
     private static string Describe(ModelHostOptions? host) => host is null ? "no model host"
         : $"model host {host.Name}" + (host.Device == TorchDevices.Cpu ? "" : $" on {host.Device}")
-            + (host.Dtype == WeightDtype.Rounded ? $", {WeightDtypes.Rounding}" : "");
+            + (WeightDtypes.NoteOn(host.Dtype) is { } note ? $", {note}" : "")
+            + (WeightDtypes.WarningFor(host.Dtype, host.Device) is { } warning ? $" (warning: {warning})" : "");
 
     private static string WhyForgotten(ServerOptions options) => options.Store is { } store
         ? $"the {store.Product} at {store.Address} no longer lists this silo, which ends: start it again, and 'resume' its runs"

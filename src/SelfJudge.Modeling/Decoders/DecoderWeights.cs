@@ -69,6 +69,14 @@ public sealed class DecoderWeights : IDisposable
 
     internal (WeightMatrix Matrix, Tensor? Bias) this[Linear linear] => _linears[linear.Name];
 
+    /// <summary>Gives frozen matrices their copies in eight bits. Weights in float32 may be trained, and get none.</summary>
+    internal void CopyToEightBits()
+    {
+        foreach (var matrix in Matrices.Append(Head).Where(m => IsNarrow && m is { Quantized: null, EightBits: null }))
+            if (EightBitProduct.Quantize(MatrixView.Of(matrix.Weight)) is { } copy)
+                matrix.EightBits = new QuantizedWeights([copy]);
+    }
+
     internal Tensor NormOf(string name) => _norms[name];
 
     /// <summary>What a norm multiplies activations of a type by. 1 + w stays float32: rounding it would lose most of w.</summary>

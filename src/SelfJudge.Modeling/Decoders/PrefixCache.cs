@@ -66,7 +66,7 @@ public sealed class PrefixCache : IDisposable
     internal CachedPrefix[] Place(DecoderModel model, IReadOnlyList<ReadOnlyMemory<int>> sequences, PrefixOrder order) =>
         Place(StartOf(model), sequences, order);
 
-    /// <summary>Appends to a slot, which has a beginning of some tokens, as many more of them as are held. Any thread may call it.</summary>
+    /// <summary>Appends to a slot, which has a beginning of some tokens, as many more as are held. Any thread may call it.</summary>
     internal void Recall(DecoderModel model, ReadOnlySpan<int> tokens, KvCache cache, int slot)
     {
         lock (_lock)
@@ -92,7 +92,8 @@ public sealed class PrefixCache : IDisposable
         }
     }
 
-    private int StartOf(DecoderModel model) => _starts.TryGetValue(model, out var start) ? start : _starts[model] = Start - 1 - _starts.Count;
+    private int StartOf(DecoderModel model) =>
+        _starts.TryGetValue(model, out var start) ? start : _starts[model] = Start - 1 - _starts.Count;
 
     // The places of the longest beginning that is held.
     private List<int> Find(int start, ReadOnlySpan<int> tokens)

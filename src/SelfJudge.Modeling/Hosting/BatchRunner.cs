@@ -103,9 +103,8 @@ internal sealed class BatchRunner(ModelHostOptions options, HostDevice device, M
         if (reading.Work[0] is JudgeWork)
             Read([.. reading.Work.Cast<JudgeWork>()], p => p.Ids, JudgeTokens.Probabilities);
         else if (reading.Work[0] is GradeWork)
-            // The cache has no hidden states for a response's log-probability.
-            Read([.. reading.Work.Cast<GradeWork>()], p => p.Ids, GradeTokens.Read,
-                caches: reading.Work.Cast<GradeWork>().All(work => work.Items.All(p => p.Scored.Equals(default))));
+            foreach (var alike in reading.Work.Cast<GradeWork>().GroupBy(work => work.Items.Any(p => !p.Scored.Equals(default))))
+                Read([.. alike], p => p.Ids, GradeTokens.Read, isForTraining: alike.Key);
         else
             Read([.. reading.Work.Cast<RewardWork>()], s => s.Ids(), ScalarReadings.Rewards);
     }
@@ -212,8 +211,9 @@ internal sealed class BatchRunner(ModelHostOptions options, HostDevice device, M
         return sampled.Sum();
     }
 
+    // Log-probabilities for training need exact products, and hidden states that the cache does not have.
     private void Read<TItem, TResult>(List<ReadWork<TItem, TResult>> work, Func<TItem, int[]> ids,
-        Func<DecoderModel, IReadOnlyList<TItem>, CachedPrefixes?, TResult[]> read, bool caches = true)
+        Func<DecoderModel, IReadOnlyList<TItem>, CachedPrefixes?, TResult[]> read, bool isForTraining = false)
     {
         foreach (var cancelled in work.Where(w => w.Cancellation.IsCancellationRequested))
             cancelled.Completion.TrySetCanceled(cancelled.Cancellation);
@@ -222,9 +222,10 @@ internal sealed class BatchRunner(ModelHostOptions options, HostDevice device, M
             var items = work.SelectMany(w => w.Items).ToList();
             ReadOnlyMemory<int>[] sequences = [.. items.Select(i => (ReadOnlyMemory<int>)ids(i))];
             var (hosted, order) = (store.Find(work[0].Model), new PrefixOrder(sequences));
-            var prefixes = caches && store.Prefixes?.Of(hosted.Model.Config) is { } cache
-                ? new CachedPrefixes(cache, cache.Place(hosted.Model, sequences, order)) : null;
-            var results = ReadShared(hosted.Model, items, prefixes is null ? order : order.With(prefixes.Of), prefixes, read);
+            var model = isForTraining ? hosted.Model : hosted.Inference;
+            var prefixes = !isForTraining && store.Prefixes?.Of(hosted.Model.Config) is { } cache
+                ? new CachedPrefixes(cache, cache.Place(model, sequences, order)) : null;
+            var results = ReadShared(model, items, prefixes is null ? order : order.With(prefixes.Of), prefixes, read);
             meter.AddJudged(items.Count, order.Lengths.Sum());
             var at = 0;
             foreach (var w in work)
@@ -270,5 +271,11 @@ internal sealed class BatchRunner(ModelHostOptions options, HostDevice device, M
     }
 
     // Whoever asked for a piece of work gets its failure, and the host goes on.
-    private Exception Told(Exception failure, WorkKind kind, string model) => HostMemory.Told(failure, options.Name, kind, model);
+    private Exception Told(Exception failure, WorkKind kind, string model)
+    {
+        if (DeviceFailedException.Of(failure, options.Name) is not { } failed)
+            return HostMemory.Told(failure, options.Name, kind, model);
+        meter.Failure = failed.Message;
+        return failed;
+    }
 }

@@ -36,6 +36,7 @@ public sealed class DevicePulse
         _last = now;
         var isFamiliar = now.Work is not { } kind || now.Totals.SecondsOf(kind) > _before!.SecondsOf(kind);
         var allowed = isFamiliar ? Math.Max(Patience, TimesLongest * _longest) : Unfamiliar;
-        (IsInDoubt, Hangs) = (2 * Still >= allowed, Still >= allowed);
+        IsInDoubt = 2 * Still >= allowed;
+        Hangs = Still >= allowed || now.Failure is not null;
     }
 }

@@ -16,6 +16,12 @@ internal sealed record HostDevice(string Description, Device Torch, ScalarType F
     /// <summary>Whether it computes with our own kernels for a processor, whatever it rounds.</summary>
     public bool IsCpu => !Kernels.AreForGpu;
 
+    /// <summary>The memory of a GPU; null for a CPU, and where the driver does not say.</summary>
+    public long? Bytes { get; init; }
+
+    /// <summary>Whether it samples and judges in eight bits.</summary>
+    public bool HasEightBits { get; init; }
+
     /// <summary>Makes a recorder of decoding steps; null if they are not recorded.</summary>
     public Func<IGraphRecorder>? Graphs { get; init; }
 
@@ -29,14 +35,18 @@ internal sealed record HostDevice(string Description, Device Torch, ScalarType F
         TorchRuntime.EnsureLoaded();
         var isCpu = device == TorchDevices.Cpu;
         var rounds = options.Dtype == WeightDtype.Rounded;
-        var isHalved = rounds || options.Dtype == WeightDtype.BFloat16 || options.Dtype == WeightDtype.Auto && !isCpu;
+        var card = CudaCard.Of(device);
+        var isHalved = options.Dtype == WeightDtype.Auto ? !isCpu && card?.HasBFloat16 != false
+            : options.Dtype != WeightDtype.Float32;
         return new HostDevice(
-            rounds ? $"{device}, {WeightDtypes.Rounding}" : device,
+            WeightDtypes.NoteOn(options.Dtype) is { } note ? $"{device}, {note}" : device,
             Ops.DeviceNamed(device),
             isHalved ? ScalarType.BFloat16 : ScalarType.Float32,
             options.Kernels ?? (rounds ? CpuKernels.Rounding : isCpu ? CpuKernels.Instance : TorchKernels.Instance),
             isCpu ? options.Workers : 1)
         {
+            Bytes = card?.Bytes,
+            HasEightBits = options.Dtype == WeightDtype.Int8,
             Graphs = options.Graphs ?? (options.UsesCudaGraphs && !isCpu ? CudaGraphs.On(device) : null),
         };
     }

@@ -11,6 +11,9 @@ internal sealed class HostMeter(TimeProvider time)
     private DateTimeOffset? _busySince, _lastFinished;
     private WorkKind? _work;
 
+    /// <inheritdoc cref="HostStatus.Failure"/>
+    public string? Failure { get; set; }
+
     public void Measure(WorkKind kind, Action batch)
     {
         var started = time.GetUtcNow();
@@ -52,6 +55,7 @@ internal sealed class HostMeter(TimeProvider time)
                     _spent[(int)WorkKind.Training].TotalSeconds))
             {
                 Work = _work,
+                Failure = Failure,
                 Progress = Progress.Count
             };
     }

@@ -37,10 +37,11 @@ internal sealed class HostedModel : IDisposable
     private long _version;
 
     public HostedModel(string id, SharedWeights weights, LoraAdapter? adapter, DecoderModel model, PromptEncoder encoder, int workers,
-        Func<DecoderModel, Lane> newLane)
+        Func<DecoderModel, Lane> newLane, DecoderModel? inference = null)
     {
         (Id, _weights, _adapter, Model, Encoder) = (id, weights.Use(), adapter, model, encoder);
-        Lanes = [.. Enumerable.Range(0, workers).Select(_ => newLane(model))];
+        Inference = inference ?? model;
+        Lanes = [.. Enumerable.Range(0, workers).Select(_ => newLane(Inference))];
         if (model.DecodesByScript)
         {
             ChoosingLane = newLane(model);
@@ -52,6 +53,10 @@ internal sealed class HostedModel : IDisposable
 
     public string Id { get; }
     public DecoderModel Model { get; }
+
+    /// <summary>The same weights as they sample and judge: <see cref="Model"/> itself, unless that is done in eight bits.</summary>
+    public DecoderModel Inference { get; }
+
     public PromptEncoder Encoder { get; private set; }
     public ModelDescription Description =>
         new(Model.Config, _adapter?.Config, Trained.Layout.Size)
@@ -81,7 +86,7 @@ internal sealed class HostedModel : IDisposable
     public bool IsGenerating => OwnLanes.Any(l => !l.IsEmpty) || _weights.Lane?.Holds(Model) == true;
 
     /// <summary>What its jobs sample from now.</summary>
-    public JobPolicy Policy => new(Model, Id, Version, MaxActiveSequences);
+    public JobPolicy Policy => new(Inference, Id, Version, MaxActiveSequences);
 
     /// <summary>The lanes in which one worker generates with it.</summary>
     public IEnumerable<Lane> LanesOf(int worker) =>

@@ -31,6 +31,9 @@ public interface IModelHost
     /// <summary>Workers among which batches are divided.</summary>
     int Workers { get; }
 
+    /// <summary>Whether it samples in eight bits, and so with other log-probabilities than it trains with.</summary>
+    bool SamplesInEightBits => false;
+
     /// <summary>Loads a model under an id, or does nothing where the id is loaded already.</summary>
     Task LoadAsync(string model, ModelSource source, CancellationToken cancellation);
 
@@ -203,6 +206,9 @@ public sealed record HostStatus(int QueueLength, DateTimeOffset? BusySince, Date
 
     /// <summary>Changes as long as the device gets on, within a batch too.</summary>
     public long Progress { get; init; }
+
+    /// <summary>The error after which the device computes nothing more; null while there has been none.</summary>
+    public string? Failure { get; init; }
 }
 
 /// <summary>Work done since the host started.</summary>

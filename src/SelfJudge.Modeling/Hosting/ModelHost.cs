@@ -55,6 +55,8 @@ public sealed class ModelHost : IModelHost, IDisposable
 
     public int Workers => _device.Workers;
 
+    public bool SamplesInEightBits => _device.HasEightBits;
+
     public HostStatus Status
     {
         get

@@ -1,5 +1,6 @@
 using SelfJudge.Modeling.Kernels;
 using SelfJudge.Modeling.Kernels.Cpu;
+using SelfJudge.Modeling.Native;
 using SelfJudge.Modeling.Tensors;
 
 namespace SelfJudge.Modeling.Hosting;
@@ -20,6 +21,11 @@ public enum WeightDtype
 
     /// <summary>bfloat16 on a processor, and what is multiplied by such weights is rounded to it: results are some 3e-3 off.</summary>
     Rounded,
+
+#pragma warning disable CA1720 // The name that users write.
+    /// <summary>bfloat16 on a processor, with a copy in eight bits by which sampling and judging multiply. Training stays exact.</summary>
+    Int8,
+#pragma warning restore CA1720
 }
 
 /// <summary>What <see cref="WeightDtype"/> means to whoever chooses one.</summary>
@@ -27,10 +33,25 @@ public static class WeightDtypes
 {
     /// <summary>For the help of an option.</summary>
     public const string Meaning = "The type of frozen weights. auto is float32 on a CPU and bfloat16 on a GPU. rounded also rounds "
-        + "activations to bfloat16: it needs a CPU with avx512_bf16, is faster, and changes results by about 3e-3.";
+        + "activations to bfloat16: it needs a CPU with avx512_bf16, is faster, and changes results by about 3e-3. int8 samples and judges "
+        + "in eight bits on a CPU with AVX2, which is faster and changes results slightly; training stays exact.";
 
     /// <summary>What is said wherever results come from rounded products.</summary>
     public const string Rounding = "activations rounded to bfloat16 in products (some 3e-3 off)";
+
+    /// <summary>What is said wherever results come from products that are not exact; null for the other types.</summary>
+    public static string? NoteOn(WeightDtype dtype) => dtype switch
+    {
+        WeightDtype.Rounded => Rounding,
+        WeightDtype.Int8 => "sampling and judging in eight bits",
+        _ => null,
+    };
+
+    /// <summary>What to tell someone whose card has no bfloat16; null if it has, or if they asked for float32.</summary>
+    public static string? WarningFor(WeightDtype dtype, string device) =>
+        dtype == WeightDtype.Float32 || CudaCard.Of(device) is not { HasBFloat16: false } card ? null
+        : $"{device} ({card.Name}) has no bfloat16, so " + (dtype == WeightDtype.Auto
+            ? "weights are held in float32; --dtype bfloat16 halves their memory, but is slow" : "it will be slow; try --dtype float32");
 
     /// <summary>The type of a name as options have it.</summary>
     /// <exception cref="DeviceException">The device cannot compute with it.</exception>
@@ -42,11 +63,16 @@ public static class WeightDtypes
         return dtype;
     }
 
-    internal static string? Problem(WeightDtype dtype, string device) =>
-        dtype != WeightDtype.Rounded ? null
-        : device != TorchDevices.Cpu ? "it is for a cpu; on a GPU bfloat16 rounds what enters products anyway"
-        : RoundedProduct.Problem is { } problem ? $"{problem}; bfloat16 needs nothing of the kind, and its products are exact"
-        : null;
+    internal static string? Problem(WeightDtype dtype, string device) => dtype switch
+    {
+        WeightDtype.Rounded or WeightDtype.Int8 when device != TorchDevices.Cpu =>
+            "it is for a cpu; on a GPU bfloat16 rounds what enters products anyway",
+        WeightDtype.Rounded when RoundedProduct.Problem is { } problem => NeedsLess(problem),
+        WeightDtype.Int8 when EightBitProduct.Problem is { } problem => NeedsLess(problem),
+        _ => null,
+    };
+
+    private static string NeedsLess(string problem) => $"{problem}; bfloat16 needs nothing of the kind, and its products are exact";
 }
 
 /// <summary>How a model host uses its device.</summary>
@@ -90,8 +116,8 @@ public sealed record ModelHostOptions
 
     internal bool StatesPrefixCacheBytes => _prefixCacheBytes is not null;
 
-    /// <summary>Memory for the keys and values of all that is generated at once. Null: on a CPU, half of what is free when generation
-    /// begins.</summary>
+    /// <summary>Memory for the keys and values of all that is generated at once. Null is half of what is free when generation
+    /// begins; on a GPU, half of what the models leave.</summary>
     public long? KeyValueCacheBytes { get; init; }
 
     /// <summary>Sequences that a worker generates at once.</summary>

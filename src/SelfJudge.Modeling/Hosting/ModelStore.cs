@@ -21,10 +21,6 @@ internal sealed class ModelStore(ModelHostOptions options, HostDevice device, Ti
 {
     private readonly ConcurrentDictionary<string, HostedModel> _models = new(StringComparer.Ordinal);
 
-    // Half of what is free: the rest is for activations and for other programs. A GPU's allocator refuses by itself what does not fit.
-    private readonly CacheBudget _cacheBudget =
-        new(() => options.KeyValueCacheBytes ?? (device.IsCpu ? SystemMemory.Available / 2 : null) ?? long.MaxValue, device.Workers);
-
     // Models whose matrices are packed for generation. Weights change by exclusive work alone, before which they are given back.
     private readonly List<HostedModel> _packed = [];
 
@@ -32,11 +28,21 @@ internal sealed class ModelStore(ModelHostOptions options, HostDevice device, Ti
     public IReadOnlyList<string> Ids => [.. _models.Keys.Order(StringComparer.Ordinal)];
 
     /// <summary>What the models have read. Null on a GPU, where results would depend on what was read before.</summary>
-    public HostPrefixes? Prefixes =>
-        device.IsCpu ? LazyInitializer.EnsureInitialized(ref field, () => new(options, () => Models.Any(m => m.Training is not null))) : null;
+    public HostPrefixes? Prefixes => device.IsCpu ? LazyInitializer.EnsureInitialized(ref field, () => new(options, Trains)) : null;
 
     /// <summary>The loaded models.</summary>
     public ICollection<HostedModel> Models => _models.Values;
+
+    // Half of what is free: the rest is for activations and for other programs.
+    private CacheBudget Budget => field ??= new(() => options.KeyValueCacheBytes
+        ?? (device.IsCpu ? SystemMemory.Available : Math.Max(0, (device.Bytes ?? long.MaxValue) - HeldBytes)) / 2 ?? long.MaxValue,
+        device.Workers);
+
+    // A card's own count of free memory would leave out what LibTorch's allocator keeps for reuse. What is trained has a gradient and
+    // AdamW's two moments beside it.
+    private long HeldBytes => Models.Select(m => m.Model.Weights.Buffer).Distinct().Sum(BytesOf)
+        + Models.Sum(m => (m.Model.Adapter is { } adapter ? BytesOf(adapter.Buffer) : 0)
+            + (m.Training is null ? 0 : 3 * BytesOf(m.Trained)));
 
     /// <summary>The loaded model of an id.</summary>
     /// <exception cref="UnknownModelException">There is none.</exception>
@@ -128,7 +134,7 @@ internal sealed class ModelStore(ModelHostOptions options, HostDevice device, Ti
         {
             try
             {
-                workers.Run(worker => hosted.Model.Prepare(worker, workers.Count));
+                workers.Run(worker => hosted.Inference.Prepare(worker, workers.Count));
                 _packed.Add(hosted);
             }
 #pragma warning disable CA1031 // Whoever asked for the samples gets the failure.
@@ -158,6 +164,10 @@ internal sealed class ModelStore(ModelHostOptions options, HostDevice device, Ti
         _models.Clear();
         NativeHeap.GiveBack();
     }
+
+    private bool Trains() => Models.Any(model => model.Training is not null);
+
+    private static long BytesOf(FlatBuffer buffer) => buffer.Flat.NumberOfElements * buffer.Flat.ElementSize;
 
     private DecoderWeights Frozen(HostedModel trained)
     {
@@ -240,8 +250,11 @@ internal sealed class ModelStore(ModelHostOptions options, HostDevice device, Ti
         var config = weights.Weights.Config;
         var model = new DecoderModel(weights.Weights, adapter, device.Kernels);
         var encoder = new PromptEncoder(tokenizer, dialogue, config.MaxPositionEmbeddings);
+        if (device.HasEightBits)
+            weights.Weights.CopyToEightBits();
+        var inference = device.HasEightBits ? new DecoderModel(weights.Weights, adapter, CpuKernels.EightBits) : null;
         return new HostedModel(id, weights, adapter, model, encoder, device.Workers,
-            decoder => new Lane(decoder, options.MaxForwardTokens, _cacheBudget, device.Graphs) { Prefixes = Prefixes })
+            decoder => new Lane(decoder, options.MaxForwardTokens, Budget, device.Graphs) { Prefixes = Prefixes }, inference)
         {
             HasValueHead = head == ScalarHead.Value,
         };

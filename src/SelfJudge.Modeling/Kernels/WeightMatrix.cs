@@ -33,6 +33,9 @@ public sealed class WeightMatrix
     /// <summary>Null where it has a tensor.</summary>
     internal IQuantizedWeights? Quantized { get; }
 
+    /// <summary>A copy of a frozen tensor for <c>--dtype int8</c>; null if there is none.</summary>
+    internal IQuantizedWeights? EightBits { get; set; }
+
     internal long Outputs => Quantized?.Outputs ?? Weight.size(0);
 
     /// <summary>Made by <see cref="IKernels.Prepare"/>; null where nothing is kept. It holds the weights as they were then.</summary>

@@ -12,6 +12,9 @@ public sealed record OptimizerOptions(double Beta1 = 0.9, double Beta2 = 0.999, 
     /// <summary>Tokens that several sequences of a batch begin with pass through the model once. Only rounding differs.</summary>
     public bool SharePrefixes { get; init; }
 
+    /// <summary>A CPU's workers pass each batch together, into one gradient. No bit then depends on their number.</summary>
+    public bool SharePasses { get; init; }
+
     /// <summary>Computes the logits again for the backward pass even if the head is frozen, as version 0.1.0 did. It is slower, and only
     /// rounding differs.</summary>
     public bool RecomputeLogits { get; init; }

@@ -11,7 +11,6 @@ public sealed class PolicyTrainer : IDisposable
 
     private readonly DecoderModel _policy;
     private readonly bool _hasReference;
-    private readonly int _workers;
     private readonly OptimizerOptions _options;
     private readonly IReadOnlyList<(long Start, long Length)> _decayRanges;
 
@@ -21,7 +20,7 @@ public sealed class PolicyTrainer : IDisposable
         if (policy.Adapter is null && (policy.Weights.IsNarrow || policy.Weights.IsQuantized))
             throw new ArgumentException("weights held in fewer bits than float32 cannot be trained: "
                 + "steps are smaller than their rounding");
-        (_policy, _hasReference, _workers, _options) = (policy, reference is not null, workers.Count, options);
+        (_policy, _hasReference, _options) = (policy, reference is not null, options);
         Gradients = new WorkerPasses(policy, reference, workers, options);
         Trained = policy.Adapter?.Buffer ?? policy.Weights.Buffer;
         Mean = Trained.NewLike();
@@ -68,8 +67,8 @@ public sealed class PolicyTrainer : IDisposable
     {
         if (!float.IsFinite((float)learningRate))
             throw new ArithmeticException($"the learning rate of step {Steps + 1} is {learningRate}, which is no number to train with");
-        var squares = new double[_workers];
-        Gradients.ForEachStretch((worker, _, stretch) => squares[worker] = _policy.Kernels.SumOfSquares(stretch(Gradients.Gradient)));
+        var squares = new double[Gradients.Stretches];
+        Gradients.ForEachStretch((index, _, stretch) => squares[index] = _policy.Kernels.SumOfSquares(stretch(Gradients.Gradient)));
         var norm = Math.Sqrt(squares.Sum());
         if (!double.IsFinite(norm))
             throw new ArithmeticException($"the gradient of step {Steps + 1} is not finite: {Remedy}");

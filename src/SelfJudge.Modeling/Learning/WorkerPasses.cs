@@ -1,4 +1,5 @@
 using SelfJudge.Modeling.Decoders;
+using SelfJudge.Modeling.Kernels.Cpu;
 using SelfJudge.Modeling.Tensors;
 using SelfJudge.Modeling.Workers;
 using static TorchSharp.torch;
@@ -8,34 +9,48 @@ namespace SelfJudge.Modeling.Learning;
 /// <summary>
 /// The passes of batches through a policy and its reference. Each worker passes its share forward and backward into a gradient buffer of
 /// its own; the buffers are added in a fixed order, so that the result depends on the batch and the number of workers, never on timing.
+/// With <see cref="OptimizerOptions.SharePasses"/> they are one team instead, which has one share and one buffer.
 /// </summary>
 internal sealed class WorkerPasses : IDisposable
 {
     // Stretches of flat buffers begin at whole cache lines.
     private const long StretchUnit = 16;
 
+    // A team's buffers have as many stretches for any number of workers.
+    private const int TeamStretches = 64;
+
     private readonly DecoderModel _policy;
     private readonly DecoderModel? _reference;
     private readonly WorkerPool _workers;
     private readonly OptimizerOptions _options;
-    private readonly GradientBuffer[] _gradients; // by worker
+    private readonly GradientBuffer[] _gradients; // by share
+    private readonly KernelTeam? _team;
 
     /// <param name="reference">What objectives compare with; null where none needs it.</param>
     public WorkerPasses(DecoderModel policy, DecoderModel? reference, WorkerPool workers, OptimizerOptions options)
     {
         (_policy, _reference, _workers, _options) = (policy, reference, workers, options);
-        _gradients = [.. Enumerable.Range(0, workers.Count).Select(_ => new GradientBuffer(policy))];
+        _team = options.SharePasses && !policy.Kernels.AreForGpu ? new KernelTeam(workers.Count, workers.Run) : null;
+        _gradients = [.. Enumerable.Range(0, _team is null ? workers.Count : 1).Select(_ => new GradientBuffer(policy))];
     }
 
     /// <summary>Where <see cref="Sum"/> leaves the gradient of all workers.</summary>
     public FlatBuffer Gradient => _gradients[0].Buffer;
 
+    /// <summary>Into how many stretches the flat buffers are divided.</summary>
+    public int Stretches => _team is null ? _workers.Count : TeamStretches;
+
     /// <summary>Divides items among workers and packed batches, by their tokens.</summary>
     /// <param name="takesGradients">Whether each worker's gradient is computed, from 0 on.</param>
     public void ForEachBatch(IReadOnlyList<int> lengths, bool takesGradients, Action<int[], BatchPass> body)
     {
-        var shares = WorkShares.Balance(lengths, _workers.Count);
-        _workers.Run(worker =>
+        var shares = WorkShares.Balance(lengths, _gradients.Length);
+        if (_team is null)
+            _workers.Run(Pass);
+        else
+            _team.Run(() => Pass(0));
+
+        void Pass(int worker)
         {
             var gradient = takesGradients ? _gradients[worker] : null;
             gradient?.Clear();
@@ -48,7 +63,7 @@ internal sealed class WorkerPasses : IDisposable
                     RecomputesLogits = _options.RecomputeLogits,
                 });
             }
-        });
+        }
     }
 
     /// <summary>Adds the gradients of all workers, in their order.</summary>
@@ -59,13 +74,16 @@ internal sealed class WorkerPasses : IDisposable
             Ops.AddInto(sum, stretch(other.Buffer));
     });
 
-    /// <summary>Gives each worker a stretch of the flat buffers to itself.</summary>
+    /// <summary>Gives each stretch of the flat buffers to one worker.</summary>
     public void ForEachStretch(Action<int, (long Start, long Length), Func<FlatBuffer, Tensor>> body) => _workers.Run(worker =>
     {
-        using var scope = Ops.Scope();
-        var (start, length) = Stretch(worker);
-        if (length > 0)
-            body(worker, (start, length), buffer => buffer.Flat.narrow(0, start, length));
+        for (var index = worker; index < Stretches; index += _workers.Count)
+        {
+            using var scope = Ops.Scope();
+            var (start, length) = Stretch(index);
+            if (length > 0)
+                body(index, (start, length), buffer => buffer.Flat.narrow(0, start, length));
+        }
     });
 
     public void Dispose()
@@ -74,10 +92,10 @@ internal sealed class WorkerPasses : IDisposable
             gradient.Dispose();
     }
 
-    private (long Start, long Length) Stretch(int worker)
+    private (long Start, long Length) Stretch(int index)
     {
-        long size = Gradient.Layout.Size, each = (size / _workers.Count + StretchUnit - 1) / StretchUnit * StretchUnit;
-        var start = Math.Min(size, worker * each);
-        return (start, worker == _workers.Count - 1 ? size - start : Math.Min(each, size - start));
+        long size = Gradient.Layout.Size, each = (size / Stretches + StretchUnit - 1) / StretchUnit * StretchUnit;
+        var start = Math.Min(size, index * each);
+        return (start, index == Stretches - 1 ? size - start : Math.Min(each, size - start));
     }
 }

@@ -1,6 +1,7 @@
 using SelfJudge.Modeling.Checkpoints;
 using SelfJudge.Modeling.Decoders;
 using SelfJudge.Modeling.Hosting;
+using SelfJudge.Modeling.Kernels.Cpu;
 using SelfJudge.Modeling.Workers;
 
 namespace SelfJudge.Modeling.Planning;
@@ -16,6 +17,9 @@ public sealed record StageLoad
     /// <summary>Bytes of an element of the frozen base weights: 4 for float32, 2 for bfloat16. What is trained is float32.</summary>
     public int FrozenBytes { get; init; } = 4;
 
+    /// <summary>Whether frozen matrices have a copy in eight bits.</summary>
+    public bool HasEightBits { get; init; }
+
     /// <summary>The base weights that are held quantized; null where none are.</summary>
     public QuantizedSize? Quantized { get; init; }
 
@@ -24,6 +28,9 @@ public sealed record StageLoad
 
     /// <summary>Workers among which a batch is divided, each with a gradient of its own.</summary>
     public int Workers { get; init; } = 1;
+
+    /// <summary>Whether the workers train as one, with one gradient and the activations of one batch.</summary>
+    public bool SharePasses { get; init; }
 
     public bool GradientCheckpointing { get; init; }
 
@@ -54,6 +61,9 @@ public sealed record StageLoad
     /// <summary>As <see cref="ModelHostOptions.MaxActiveSequences"/>: of each worker.</summary>
     public int MaxActiveSequences { get; init; } = new ModelHostOptions().MaxActiveSequences;
 
+    /// <summary>The gradients, and the batches that are trained on at once.</summary>
+    public int Trainers => SharePasses ? 1 : Workers;
+
     public long TrainedParameters => Lora is null ? ModelMemory.Parameters(Config) : ModelMemory.Parameters(Config, Lora);
 }
 
@@ -75,12 +85,13 @@ public static class StageMemory
     public static IReadOnlyList<MemoryItem> Held(StageLoad load)
     {
         var trained = ModelMemory.FloatBytes * load.TrainedParameters;
+        var frozen = ModelMemory.Parameters(load.Config) - (load.Quantized?.Parameters ?? 0);
+        var eightBits = load.HasEightBits ? frozen + frozen * ModelMemory.FloatBytes / EightBitProduct.Block : 0;
         return
         [
-            new(Base, load.FrozenBytes * (ModelMemory.Parameters(load.Config) - (load.Quantized?.Parameters ?? 0)) + (load.Quantized?.Bytes
-                ?? 0)),
+            new(Base, load.FrozenBytes * frozen + eightBits + (load.Quantized?.Bytes ?? 0)),
             new(load.Lora is null ? Policy : Adapter, trained),
-            new(Gradients, load.Workers * trained),
+            new(Gradients, load.Trainers * trained),
             new(Optimizer, 2 * trained),
         ];
     }
@@ -126,7 +137,7 @@ public static class StageMemory
     public static int ActiveSequences(StageLoad load) => ActivePrompts(load).Count() * load.Samples;
 
     private static long TrainingBytes(StageLoad load) =>
-        PackedTokens(load.Trained, load.Workers, load.MaxTokensPerBatch)
+        PackedTokens(load.Trained, load.Trainers, load.MaxTokensPerBatch)
             .Sum(t => load.IsCpu ? ModelMemory.Training(load.Config, load.Lora, t, load.GradientCheckpointing)
                 : new GpuMemory(load).Training(t));
 
@@ -136,7 +147,8 @@ public static class StageMemory
             batches.Sum(t => load.IsCpu ? ModelMemory.Forward(load.Config, load.Lora, t)
                 : Math.Max(new GpuMemory(load).Forward(t), new GpuMemory(load).Draws(ActiveSequences(load)))));
 
-    private static long PackedBytes(StageLoad load) => load.IsCpu && load.Prompts.Count > 0
+    private static long PackedBytes(StageLoad load) =>
+        load is { IsCpu: true, Prompts.Count: > 0 } and not { HasEightBits: true, Lora: not null }
         ? ModelMemory.Packed(load.Config, load.Lora, isNarrow: load.Lora is not null && load.FrozenBytes < ModelMemory.FloatBytes,
             load.Quantized) : 0;
 

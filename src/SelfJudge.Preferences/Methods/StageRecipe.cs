@@ -202,6 +202,10 @@ public sealed record OptimizerRecipe
     [Setting("Compute a prefix that several sequences share only once, in cross-entropy and preference losses. It is faster and changes "
         + "gradients only by rounding.")]
     public bool SharePrefixes { get; init; }
+
+    [Setting("A CPU's cores compute each batch together, instead of a batch each. Memory and results then do not depend on their number. "
+        + "It is slower for tiny models.")]
+    public bool SharePasses { get; init; }
 }
 
 /// <summary>A LoRA adapter.</summary>

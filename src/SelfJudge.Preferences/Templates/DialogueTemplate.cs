@@ -19,7 +19,7 @@ public sealed record Turn(Role Role, string Content)
     /// <summary>The turn as JSON, where it is a tool's or calls one. Only a chat template can write such a turn.</summary>
     internal string? ToolJson { get; init; }
 
-    /// <summary>A JSON object of further variables for a chat template, such as <c>tools</c>. Only a dialogue's first turn has it.</summary>
+    /// <summary>A JSON object of further variables for a chat template, such as <c>tools</c>. Only a first turn has it.</summary>
     internal string? VariablesJson { get; init; }
 }
 

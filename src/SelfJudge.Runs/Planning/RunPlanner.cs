@@ -82,7 +82,7 @@ public sealed class RunPlanner(Recipe recipe, TrainingData? data, PlanTarget tar
             Parameters = ModelMemory.Parameters(_config),
             Device = target.Device,
             Dtype = _quantized is { } held ? $"quantized, {8.0 * held.Bytes / held.Parameters:0.#} bits a weight"
-                : target.Host.Dtype == WeightDtype.Rounded ? $"bfloat16, {WeightDtypes.Rounding}" : target.FrozenBytes == 2 ? "bfloat16"
+                : WeightDtypes.NoteOn(target.Host.Dtype) is { } note ? $"bfloat16, {note}" : target.FrozenBytes == 2 ? "bfloat16"
                 : "float32",
             Workers = target.Workers,
             Memory = target.Memory,
@@ -126,7 +126,7 @@ public sealed class RunPlanner(Recipe recipe, TrainingData? data, PlanTarget tar
             Held = ModelMemory.Parameters(_config) + load.TrainedParameters,
             Trained = load.TrainedParameters,
             Batch = new BatchPlan(sequences, longest,
-                StageMemory.PackedTokens(load.Trained, load.Workers, load.MaxTokensPerBatch).Sum(), typical,
+                StageMemory.PackedTokens(load.Trained, load.Trainers, load.MaxTokensPerBatch).Sum(), typical,
                 (long)load.Prompts.Count * load.Samples * load.MaxNewTokens, load.Judged.Sum(n => (long)n),
                 StageMemory.ActiveSequences(load)),
             Memory = all,
@@ -158,6 +158,8 @@ public sealed class RunPlanner(Recipe recipe, TrainingData? data, PlanTarget tar
         if (longest < load.MaxTokensPerBatch)
             remedies.Add(($"optimizer.max_tokens_per_batch: {longest}, the longest that a step learns from",
                 load with { MaxTokensPerBatch = longest }));
+        if (load.Trainers > 1)
+            remedies.Add(("optimizer.share_passes: true", load with { SharePasses = true }));
         if (load.FrozenBytes > 2 && !target.IsCpu)
             remedies.Add(("--dtype bfloat16", load with { FrozenBytes = 2 }));
         if (StageMemory.ActiveSequences(load) > load.Workers * load.Samples && SequencesThatFit(load) is { } sequences)
@@ -248,6 +250,8 @@ public sealed class RunPlanner(Recipe recipe, TrainingData? data, PlanTarget tar
         Config = _config,
         Lora = StageSpec.ToLora(recipe.AdapterOf(stage)),
         FrozenBytes = target.FrozenBytes,
+        SharePasses = stage.Optimizer.SharePasses,
+        HasEightBits = target.Host.Dtype == WeightDtype.Int8,
         Quantized = _quantized,
         IsCpu = target.IsCpu,
         Workers = target.Workers,

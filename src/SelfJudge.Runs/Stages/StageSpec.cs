@@ -42,6 +42,7 @@ internal static class StageSpec
         new(o.Beta1, o.Beta2, 1e-8, o.WeightDecay, o.ClipNorm, o.MaxTokensPerBatch, o.GradientCheckpointing)
         {
             SharePrefixes = o.SharePrefixes,
+            SharePasses = o.SharePasses,
             RecomputeLogits = revision == Revisions.First,
         };
 }

@@ -115,7 +115,7 @@ internal sealed class StageTraining : IAsyncDisposable
             if (StageCheckpoint.NewestOf(stageName, startedFrom, recipe, folder, checkpoints, warn) is { } newest)
             {
                 progress = StageProgress.FromCounters(newest.State.StageStep, newest.State.Counters);
-                if (recipe.Deterministic && newest.State.Workers != host.Workers)
+                if (recipe.Deterministic && !stage.Optimizer.SharePasses && newest.State.Workers != host.Workers)
                     warn($"the checkpoint was made by {newest.State.Workers} workers and the run goes on with {host.Workers}: it will not "
                         + $"repeat bit for bit");
                 await training.RestoreAsync(newest.Load());
@@ -201,6 +201,7 @@ internal sealed class StageTraining : IAsyncDisposable
         var version = PolicyVersion;
         var rate = StageSpec.RateAt(Recipe, Stage, Progress.Step + 1);
         var (batches, fresh, stale, objective) = step;
+        var gap = SamplerGap.Measure(_host, _training.Policy, version, step);
         var training = objective is null ? null : _training.StepAsync(objective, rate);
         return (training is null ? version : version + 1, Finish());
 
@@ -208,7 +209,7 @@ internal sealed class StageTraining : IAsyncDisposable
         {
             var figures = training is null ? [] : StepFigures.Of(await Named(training), rate);
             Add(figures, [.. RolloutFigures.Of(batches, fresh, version), .. RolloutFigures.AsTheOracleSees(fresh)]);
-            Add(figures, step.Lesson?.Figures.ToList() ?? []);
+            Add(figures, [.. step.Lesson?.Figures.ToList() ?? [], .. await gap]);
             Progress = Progress with { LabelsLearned = step.Lesson?.Learned ?? 0 };
             if (objective is PpoObjective ppo)
             {

@@ -25,11 +25,13 @@ public sealed class ProductTeamTests
     [InlineData("bfloat16", new[] { 5, 9, 40 })]
     [InlineData("rounded", new[] { 5, 9, 40 })]
     [InlineData("quantized", new[] { 5, 9, 40 })]
+    [InlineData("int8", new[] { 5, 9, 40 })]
     public void Workers_together_get_the_bits_that_each_gets_alone(string form, int[] rows)
     {
         Assert.SkipWhen(form == "rounded" && RoundedProduct.Problem is not null, RoundedProduct.Problem ?? "");
+        Assert.SkipWhen(form == "int8" && EightBitProduct.Problem is not null, EightBitProduct.Problem ?? "");
         using var scope = Ops.Scope();
-        var kernels = form == "rounded" ? CpuKernels.Rounding : CpuKernels.Instance;
+        var kernels = form switch { "rounded" => CpuKernels.Rounding, "int8" => CpuKernels.EightBits, _ => CpuKernels.Instance };
         WeightMatrix[] matrices = [Matrix(form, 1), Matrix(form, 2)];
         // Workers differ in how many products they have, in their matrices, and in whether they add to them.
         float[] Products(int worker)
@@ -106,7 +108,7 @@ public sealed class ProductTeamTests
 
     private static WeightMatrix Matrix(string form, ulong seed)
     {
-        if (form == "quantized")
+        if (form is "quantized" or "int8")
             return new(new QuantizedWeights([.. new[] { 150 + (int)seed, 100 - (int)seed }
                 .Select(rows => new QuantizedMatrix(QuantizedWeightsTests.Random(rows, Inputs, 4, 32) with { HasOffsets = true }))]));
         var matrix = new WeightMatrix(Ops.To(Random(seed, Outputs, Inputs), form == "float32" ? ScalarType.Float32 : ScalarType.BFloat16));

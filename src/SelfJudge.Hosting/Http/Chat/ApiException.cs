@@ -39,7 +39,7 @@ internal sealed class ApiException(int status, string message, string? param = n
         ArgumentException or InvalidDataException => new(StatusCodes.Status400BadRequest, failure.Message),
         GraderException => new(StatusCodes.Status502BadGateway, failure.Message),
         HostBusyException => new(StatusCodes.Status429TooManyRequests, failure.Message, null, "rate_limit_exceeded"),
-        UserError or OrleansException or TimeoutException or ReplyChangedException or HostMemoryException =>
+        UserError or OrleansException or TimeoutException or ReplyChangedException or HostMemoryException or DeviceFailedException =>
             new(StatusCodes.Status503ServiceUnavailable, failure.Message),
         _ => null,
     };

@@ -8,11 +8,11 @@ internal static unsafe partial class Attention
 {
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public static void Backward(float* dOut, float* qkv, float* @out, float* logSumExp, float* dQkv, HeadLayout heads, int[] offsets,
-        int[]? shared)
+        int[]? shared, Range groups)
     {
         if (NarrowHeads.Fit(heads) && shared is null)
         {
-            NarrowBackward(dOut, qkv, @out, logSumExp, dQkv, heads, offsets);
+            NarrowBackward(dOut, qkv, @out, logSumExp, dQkv, heads, offsets, groups);
             return;
         }
         int width = heads.RowWidth, dim = heads.HeadDim, padded = Simd.RoundUp(dim, Simd.Width);
@@ -30,7 +30,7 @@ internal static unsafe partial class Attention
             float* queries = scratch.Take(Blocks.Rows * padded), dOuts = scratch.Take(Blocks.Rows * padded),
                 dQueries = scratch.Take(Blocks.Rows * padded);
             var tanh = scratch.Take(columns);
-            for (var group = 0; group < heads.KeyValueHeads; group++)
+            for (var group = groups.Start.Value; group < groups.End.GetOffset(heads.KeyValueHeads); group++)
             {
                 var keyColumn = heads.QueryWidth + group * dim;
                 for (var i = 0; i < n; i++)
@@ -101,7 +101,7 @@ internal static unsafe partial class Attention
 
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private static void NarrowBackward(float* dOut, float* qkv, float* @out, float* logSumExp, float* dQkv, HeadLayout heads,
-        int[] offsets)
+        int[] offsets, Range groups)
     {
         int width = heads.RowWidth, dim = heads.HeadDim;
         for (var s = 0; s + 1 < offsets.Length; s++)
@@ -110,7 +110,7 @@ internal static unsafe partial class Attention
             var scratch = Scratch.Open(4L * matrix + 2L * NarrowHeads.MaxRows * columns);
             float* keys = scratch.Take(matrix), values = scratch.Take(matrix), dKeys = scratch.Take(matrix), dValues = scratch.Take(matrix),
                 scores = scratch.Take(2L * NarrowHeads.MaxRows * columns);
-            for (var group = 0; group < heads.KeyValueHeads; group++)
+            for (var group = groups.Start.Value; group < groups.End.GetOffset(heads.KeyValueHeads); group++)
             {
                 var keyRows = (long)begin * width + heads.QueryWidth + group * dim;
                 LoadKeysTransposed(qkv + keyRows, width, n, dim, keys, columns);

@@ -20,7 +20,7 @@ internal static unsafe partial class Attention
     /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public static void Forward(float* qkv, float* @out, float* logSumExp, HeadLayout heads, int[] offsets, int[] shared,
-        HeldRows? held, float* heldKeysValues, int[]? rows)
+        HeldRows? held, float* heldKeysValues, int[]? rows, Range groups)
     {
         int width = heads.RowWidth, dim = heads.HeadDim;
         int[] wanted = [.. rows ?? []], places = [.. Enumerable.Range(0, wanted.Length)];
@@ -33,7 +33,7 @@ internal static unsafe partial class Attention
                 longest = Math.Max(longest, Known(end) + offsets[end + 1] - offsets[end]);
             var seen = Seen.Open(heads, longest);
             var before = asked;
-            for (var group = 0; group < heads.KeyValueHeads; group++)
+            for (var group = groups.Start.Value; group < groups.End.GetOffset(heads.KeyValueHeads); group++)
             {
                 asked = before;
                 for (var s = first; s < end; s++)

@@ -10,14 +10,18 @@ public sealed unsafe partial class CpuKernels
     {
         IndexCheck.Targets(logits, targets);
         var width = (int)logits.size(1);
-        var row = Ops.Address(logits);
-        var scratch = Scratch.Open(width).Take(width);
+        var rows = Ops.Address(logits);
         var result = new float[targets.Length];
-        for (var t = 0; t < targets.Length; t++, row += width)
+        KernelTeam.ForRows(targets.Length, width, (first, end) =>
         {
-            var max = Simd.Max(row, width);
-            result[t] = row[targets[t]] - max - MathF.Log(Simd.ExpShifted(scratch, row, max, width));
-        }
+            var scratch = Scratch.Open(width).Take(width);
+            for (var t = first; t < end; t++)
+            {
+                var row = rows + (long)t * width;
+                var max = Simd.Max(row, width);
+                result[t] = row[targets[t]] - max - MathF.Log(Simd.ExpShifted(scratch, row, max, width));
+            }
+        });
         return result;
     }
 
@@ -35,16 +39,20 @@ public sealed unsafe partial class CpuKernels
         IndexCheck.Targets(logits, targets);
         IndexCheck.Same(coefficients.Length, targets.Length, "coefficients");
         var width = (int)logits.size(1);
-        var row = Ops.Address(logits);
+        var rows = Ops.Address(logits);
         var result = new float[targets.Length];
-        for (var t = 0; t < targets.Length; t++, row += width)
+        KernelTeam.ForRows(targets.Length, width, (first, end) =>
         {
-            var (max, logit) = (Simd.Max(row, width), row[targets[t]]);
-            var sum = Simd.ExpShifted(row, row, max, width);
-            result[t] = logit - max - MathF.Log(sum);
-            Simd.Scale(row, -coefficients[t] / sum, width);
-            row[targets[t]] += coefficients[t];
-        }
+            for (var t = first; t < end; t++)
+            {
+                var row = rows + (long)t * width;
+                var (max, logit) = (Simd.Max(row, width), row[targets[t]]);
+                var sum = Simd.ExpShifted(row, row, max, width);
+                result[t] = logit - max - MathF.Log(sum);
+                Simd.Scale(row, -coefficients[t] / sum, width);
+                row[targets[t]] += coefficients[t];
+            }
+        });
         return result;
     }
 

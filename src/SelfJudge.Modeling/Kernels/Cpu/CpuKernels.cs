@@ -10,15 +10,18 @@ namespace SelfJudge.Modeling.Kernels.Cpu;
 /// </summary>
 public sealed unsafe partial class CpuKernels : IKernels
 {
-    private readonly bool _rounds;
+    private readonly bool _rounds, _inEightBits;
 
-    private CpuKernels(bool rounds) => _rounds = rounds;
+    private CpuKernels(bool rounds, bool inEightBits = false) => (_rounds, _inEightBits) = (rounds, inEightBits);
 
     public static CpuKernels Instance { get; } = new(rounds: false);
 
     /// <summary>The same, but that products with a matrix of bfloat16 round the other factor to it (<see cref="RoundedProduct"/>), which
     /// needs a processor that can.</summary>
     public static CpuKernels Rounding { get; } = new(rounds: true);
+
+    /// <summary>For sampling and judging: products with frozen matrices are made in eight bits (<see cref="EightBitProduct"/>).</summary>
+    internal static CpuKernels EightBits { get; } = new(rounds: false, inEightBits: true);
 
     public Tensor Embed(Tensor table, int[] ids)
     {
@@ -43,13 +46,15 @@ public sealed unsafe partial class CpuKernels : IKernels
     }
 
     // Where there is no room for a packed copy, products pack what they read as they do without: more slowly, to the same bits.
-    public void Prepare(WeightMatrix matrix) => matrix.Prepared ??= PackedMatrix.TryPack(MatrixView.Of(matrix.Weight).Transposed);
+    public void Prepare(WeightMatrix matrix) =>
+        matrix.Prepared ??= _inEightBits && matrix.EightBits is not null ? null
+            : PackedMatrix.TryPack(MatrixView.Of(matrix.Weight).Transposed);
 
     public Tensor Times(Tensor x, WeightMatrix matrix, Tensor? residual = null)
     {
         var y = Ops.Empty(Ops.Cpu, ScalarType.Float32, x.size(0), matrix.Outputs);
         var add = residual is null ? default : MatrixView.Of(residual);
-        new WeightProduct(MatrixView.Of(x), matrix, MatrixView.Of(y), add, _rounds).Compute();
+        new WeightProduct(MatrixView.Of(x), matrix, MatrixView.Of(y), add, _rounds) { InEightBits = _inEightBits }.Compute();
         return y;
     }
 
@@ -76,7 +81,7 @@ public sealed unsafe partial class CpuKernels : IKernels
         AddProduct(dW, MatrixView.Of(dY).Transposed, MatrixView.Of(x), scale);
 
     public void LogitsInto(Tensor result, Tensor hidden, WeightMatrix head) =>
-        new WeightProduct(MatrixView.Of(hidden), head, MatrixView.Of(result), default, _rounds).Compute();
+        new WeightProduct(MatrixView.Of(hidden), head, MatrixView.Of(result), default, _rounds) { InEightBits = _inEightBits }.Compute();
 
     public Tensor RmsNorm(Tensor x, Tensor weight, float eps)
     {
@@ -84,8 +89,11 @@ public sealed unsafe partial class CpuKernels : IKernels
         IndexCheck.Same(weight.NumberOfElements, width, "elements of the norm's weight");
         var result = Ops.Empty(Ops.Cpu, ScalarType.Float32, rows, width);
         float* source = Ops.Address(x), w = Ops.Address(weight), target = Ops.Address(result);
-        for (var t = 0; t < rows; t++, source += width, target += width)
-            NormRow(source, w, target, width, eps);
+        KernelTeam.ForRows(rows, width, (first, end) =>
+        {
+            for (long t = first; t < end; t++)
+                NormRow(source + t * width, w, target + t * width, width, eps);
+        });
         return result;
     }
 
@@ -99,22 +107,30 @@ public sealed unsafe partial class CpuKernels : IKernels
             IndexCheck.Same(dWeight.NumberOfElements, width, "elements of the weight's gradient");
         float* dy = Ops.Address(dOut), source = Ops.Address(x), w = Ops.Address(weight), dx = Ops.Address(dX);
         var dw = dWeight is null ? null : Ops.Address(dWeight);
-        for (var t = 0; t < rows; t++, dy += width, source += width, dx += width)
-            NormRowBackward(dy, source, w, dx, dw, width, eps);
+        // The weight's gradient is a sum over the rows in their order, so they are not divided then.
+        KernelTeam.ForRows(rows, dw == null ? width : 0, (first, end) =>
+        {
+            for (long t = first; t < end; t++)
+                NormRowBackward(dy + t * width, source + t * width, w, dx + t * width, dw, width, eps);
+        });
     }
 
     public void Rotate(Tensor qkv, HeadLayout heads, int[] positions, RotaryTable table, bool inverse = false)
     {
         IndexCheck.Rotation(qkv, heads, positions, table);
-        var row = Ops.Address(qkv);
-        int half = table.Half, rotated = heads.Heads + heads.KeyValueHeads;
-        fixed (float* cosTable = table.Cos, sinTable = table.Sin)
-            for (var t = 0; t < positions.Length; t++, row += heads.RowWidth)
-            {
-                float* cos = cosTable + (long)positions[t] * half, sin = sinTable + (long)positions[t] * half;
-                for (var h = 0; h < rotated; h++)
-                    RotateHead(row + h * heads.HeadDim, cos, sin, half, inverse ? -1f : 1f);
-            }
+        var rows = Ops.Address(qkv);
+        KernelTeam.ForRows(positions.Length, heads.RowWidth, (first, end) =>
+        {
+            int half = table.Half, rotated = heads.Heads + heads.KeyValueHeads;
+            var row = rows + (long)first * heads.RowWidth;
+            fixed (float* cosTable = table.Cos, sinTable = table.Sin)
+                for (var t = first; t < end; t++, row += heads.RowWidth)
+                {
+                    float* cos = cosTable + (long)positions[t] * half, sin = sinTable + (long)positions[t] * half;
+                    for (var h = 0; h < rotated; h++)
+                        RotateHead(row + h * heads.HeadDim, cos, sin, half, inverse ? -1f : 1f);
+                }
+        });
     }
 
     public (Tensor Out, Tensor Kept) Attend(
@@ -124,8 +140,13 @@ public sealed unsafe partial class CpuKernels : IKernels
         var count = rows?.Length ?? qkv.size(0);
         var @out = Ops.Empty(Ops.Cpu, ScalarType.Float32, count, heads.QueryWidth);
         var logSumExp = Ops.Empty(Ops.Cpu, ScalarType.Float32, count, heads.Heads);
-        Attention.Forward(Ops.Address(qkv), Ops.Address(@out), Ops.Address(logSumExp), heads, offsets,
-            shared ?? new int[offsets.Length - 1], held, held is null ? null : Ops.Address(held.KeysValues), rows);
+        float* q = Ops.Address(qkv), o = Ops.Address(@out), sums = Ops.Address(logSumExp);
+        shared ??= new int[offsets.Length - 1];
+        if (held is null && rows is null)
+            ForAttention(heads, offsets, shared, (some, common, groups) =>
+                Attention.Forward(q, o, sums, heads, some, common!, null, null, null, groups));
+        else
+            Attention.Forward(q, o, sums, heads, offsets, shared, held, held is null ? null : Ops.Address(held.KeysValues), rows, ..);
         return (@out, logSumExp);
     }
 
@@ -137,8 +158,8 @@ public sealed unsafe partial class CpuKernels : IKernels
         IndexCheck.Same(@out.NumberOfElements, qkv.size(0) * heads.QueryWidth, "elements of the outputs");
         IndexCheck.Same(kept.NumberOfElements, qkv.size(0) * heads.Heads, "log-sum-exps");
         var dQkv = Ops.Empty(Ops.Cpu, ScalarType.Float32, qkv.size(0), qkv.size(1));
-        Attention.Backward(Ops.Address(dOut), Ops.Address(qkv), Ops.Address(@out), Ops.Address(kept), Ops.Address(dQkv), heads,
-            offsets, shared);
+        float* dO = Ops.Address(dOut), q = Ops.Address(qkv), o = Ops.Address(@out), sums = Ops.Address(kept), dQ = Ops.Address(dQkv);
+        ForAttention(heads, offsets, shared, (some, common, groups) => Attention.Backward(dO, q, o, sums, dQ, heads, some, common, groups));
         return dQkv;
     }
 
@@ -178,55 +199,20 @@ public sealed unsafe partial class CpuKernels : IKernels
             new Span<float>(from + (long)rows[i] * heads.RowWidth, (int)width).CopyTo(Row(to, places[i], width));
     }
 
-    public Tensor SwiGlu(Tensor gateUp)
+    // A team divides attention by groups of heads, and by runs of sequences that share no beginning with another run.
+    private static void ForAttention(HeadLayout heads, int[] offsets, int[]? shared, Action<int[], int[]?, Range> body)
     {
-        int rows = (int)gateUp.size(0), width = (int)gateUp.size(1) / 2;
-        var result = Ops.Empty(Ops.Cpu, ScalarType.Float32, rows, width);
-        float* gate = Ops.Address(gateUp), target = Ops.Address(result);
-        for (var t = 0; t < rows; t++, gate += 2 * width, target += width)
+        if (!KernelTeam.IsAtHand)
         {
-            var up = gate + width;
-            var i = 0;
-            for (; i <= width - Simd.Lanes; i += Simd.Lanes)
-            {
-                var g = Vector512.Load(gate + i);
-                (g * Simd.Sigmoid(g) * Vector512.Load(up + i)).Store(target + i);
-            }
-            for (; i < width; i++)
-                target[i] = gate[i] * Simd.Sigmoid(gate[i]) * up[i];
+            body(offsets, shared, ..);
+            return;
         }
-        return result;
-    }
-
-    // silu(g) = g·σ(g), silu'(g) = σ(g)·(1 + g·(1 − σ(g))).
-    public Tensor SwiGluBackward(Tensor dOut, Tensor gateUp)
-    {
-        int rows = (int)gateUp.size(0), width = (int)gateUp.size(1) / 2;
-        IndexCheck.Same(dOut.NumberOfElements, (long)rows * width, "elements of the outputs' gradient");
-        var result = Ops.Empty(Ops.Cpu, ScalarType.Float32, rows, 2 * width);
-        float* gate = Ops.Address(gateUp), d = Ops.Address(dOut), dGate = Ops.Address(result);
-        for (var t = 0; t < rows; t++, gate += 2 * width, dGate += 2 * width, d += width)
+        int[] starts = [.. Enumerable.Range(0, offsets.Length).Where(s => s == offsets.Length - 1 || (shared?[s] ?? 0) == 0)];
+        KernelTeam.ForEach((starts.Length - 1) * heads.KeyValueHeads, part =>
         {
-            float* up = gate + width, dUp = dGate + width;
-            var i = 0;
-            for (; i <= width - Simd.Lanes; i += Simd.Lanes)
-            {
-                var g = Vector512.Load(gate + i);
-                var sigmoid = Simd.Sigmoid(g);
-                var silu = g * sigmoid;
-                var di = Vector512.Load(d + i);
-                (di * Vector512.Load(up + i) * (sigmoid + silu * (Vector512<float>.One - sigmoid))).Store(dGate + i);
-                (di * silu).Store(dUp + i);
-            }
-            for (; i < width; i++)
-            {
-                var sigmoid = Simd.Sigmoid(gate[i]);
-                var silu = gate[i] * sigmoid;
-                dGate[i] = d[i] * up[i] * (sigmoid + silu * (1f - sigmoid));
-                dUp[i] = d[i] * silu;
-            }
-        }
-        return result;
+            var (run, group) = Math.DivRem(part, heads.KeyValueHeads);
+            body(offsets[starts[run]..(starts[run + 1] + 1)], shared?[starts[run]..starts[run + 1]], group..(group + 1));
+        });
     }
 
     private static void AddProduct(Tensor target, MatrixView a, MatrixView b, float scale)

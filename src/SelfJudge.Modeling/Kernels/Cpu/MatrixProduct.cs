@@ -6,7 +6,7 @@ namespace SelfJudge.Modeling.Kernels.Cpu;
 /// <summary>
 /// Products of matrices in float32: c = scale·a·b, plus a matrix where one is given. Every element is summed in the order
 /// of depth, in stretches whose length depends on the depth alone, so a row of c has the same bits whatever rows are
-/// computed beside it. On the calling thread, with its scratch memory.
+/// computed beside it. On the calling thread, or with its <see cref="KernelTeam"/>.
 /// </summary>
 internal static unsafe class MatrixProduct
 {
@@ -35,10 +35,10 @@ internal static unsafe class MatrixProduct
     public static void Multiply(MatrixView a, MatrixView b, MatrixView c, float scale = 1f, MatrixView add = default)
     {
         Check(a, b.Rows, b.Columns, c, add);
-        if (a.ColumnStride == 1)
-            ByPanels(a, b, c, scale, add);
+        if (KernelTeam.IsAtHand)
+            Divide(a, b, c, scale, add);
         else
-            ByRows(a, b, c, scale, add);
+            MultiplyAlone(a, b, c, scale, add);
     }
 
     /// <summary>The same with a matrix that is packed already: where few rows are computed, packing would take most of the time.</summary>
@@ -87,6 +87,17 @@ internal static unsafe class MatrixProduct
                 new PanelProduct(panel, isNarrow: false, depth).Multiply(left, target, 1f, sum);
             }
         }
+    }
+
+    private static void Divide(MatrixView a, MatrixView b, MatrixView c, float scale, MatrixView add) =>
+        KernelTeam.ForBlocks(a, b, c, add, (left, right, target, sum) => MultiplyAlone(left, right, target, scale, sum));
+
+    private static void MultiplyAlone(MatrixView a, MatrixView b, MatrixView c, float scale, MatrixView add)
+    {
+        if (a.ColumnStride == 1)
+            ByPanels(a, b, c, scale, add);
+        else
+            ByRows(a, b, c, scale, add);
     }
 
     private static void ByPanels(MatrixView a, MatrixView b, MatrixView c, float scale, MatrixView add)

@@ -12,7 +12,7 @@ internal readonly unsafe struct PagedAttention(HeadLayout heads, float* keys, fl
 {
     private const int Tokens = CachedLayer.BlockTokens;
 
-    /// <summary>Whether a token that is decoded gets the bits that it would get within a prompt. Otherwise sums run in other orders.</summary>
+    /// <summary>Whether a token that is decoded gets the bits that it would get within a prompt.</summary>
     public static bool DecodesAsItReads(HeadLayout heads, int tokens) => heads.HeadDim % Simd.Lanes == 0 && !(tokens > heads.Window);
 
     /// <summary>Appends the keys and values of new rows behind the held ones, then lets each row attend to all up to itself.</summary>

@@ -1,6 +1,7 @@
 using System.Numerics.Tensors;
 using System.Runtime.CompilerServices;
 using System.Runtime.Intrinsics;
+using SelfJudge.Modeling.Native;
 using SelfJudge.Modeling.Tensors;
 using static SelfJudge.Modeling.Kernels.Cpu.PackedMatrix;
 
@@ -13,79 +14,102 @@ namespace SelfJudge.Modeling.Kernels.Cpu;
 /// </summary>
 internal sealed unsafe class QuantizedMatrix
 {
-    private const int WordBits = 32;
+    private const int WordBits = 32, LineWords = 16;
 
     private readonly int _bits, _groupSize;
     private readonly float[]? _levels;
-    private readonly Panel[] _panels;
+
+    // One panel after the other, as products read them: scales and offsets [groups, 48], then words [inputs / codes per word, 48].
+    private readonly int[] _memory;
+    private readonly int _factorWords, _panelWords;
 
     /// <exception cref="NotFiniteNumberException">A scale or an offset is NaN or infinite.</exception>
     public QuantizedMatrix(QuantizedRows source)
     {
         (Outputs, Inputs, _bits, _groupSize, _levels) = (source.Rows, source.Columns, source.Bits, source.GroupSize, source.Levels);
-        _panels = new Panel[PanelsOf(Outputs)];
-        Parallel.For(0, _panels.Length, index => _panels[index] = Pack(source, index * PanelColumns));
+        HasOffsets = source.HasOffsets;
+        Bytes = BytesOf(source);
+        _factorWords = source.Groups * PanelColumns * (HasOffsets ? 2 : 1);
+        _panelWords = _factorWords + Inputs * _bits / WordBits * PanelColumns;
+        _memory = GC.AllocateUninitializedArray<int>(checked((int)(Bytes / sizeof(int)) + LineWords), pinned: true);
+        NativeHeap.PreferHugePages((nint)Start, Bytes);
+        Parallel.For(0, PanelsOf(Outputs), index => Pack(source, index));
         Progress.Advance();
-        if (!_panels.All(panel => AreFinite(panel.Scales) && AreFinite(panel.Offsets)) || !AreFinite(_levels))
+        if (!Enumerable.Range(0, PanelsOf(Outputs)).All(index => AreFinite(new(PanelAt(index).Scales, _factorWords)))
+            || !AreFinite(_levels))
             throw new NotFiniteNumberException();
     }
 
     public int Outputs { get; }
     public int Inputs { get; }
-    public long Bytes => _panels.Sum(panel => 4L * (panel.Words.Length + panel.Scales.Length + (panel.Offsets?.Length ?? 0)));
+    public int Bits => _bits;
+    public int GroupSize => _groupSize;
+    public bool HasOffsets { get; }
+
+    /// <summary>Whether each code is its own level, so that products can be made of whole numbers.</summary>
+    public bool IsLinear => _levels is null;
+
+    public long Bytes { get; }
+
+    // At a cache line.
+    private int* Start => (int*)(((nint)Unsafe.AsPointer(ref _memory[0]) + 63) & ~63);
 
     /// <summary>The bytes that a matrix will take.</summary>
     public static long BytesOf(QuantizedRows source) => (long)PanelsOf(source.Rows) * PanelColumns
         * (source.Columns * source.Bits / 8 + sizeof(float) * source.Groups * (source.HasOffsets ? 2 : 1));
+
+    /// <summary>Where a panel lies, as long as the matrix is alive.</summary>
+    public Panel PanelAt(int index)
+    {
+        var start = Start + (long)index * _panelWords;
+        return new Panel(start + _factorWords, (float*)start, HasOffsets ? (float*)start + _factorWords / 2 : null);
+    }
 
     /// <summary>Writes a stretch of a panel as float32 [depth, 48], with zeros after the last output.</summary>
     /// <param name="first">The first input. It and the depth are multiples of 8.</param>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public void Dequantize(int index, int first, int depth, float* target, long stride)
     {
-        var (panel, perWord) = (_panels[index], WordBits / _bits);
+        var (panel, perWord) = (PanelAt(index), WordBits / _bits);
         var levels = _levels is null ? default : Vector512.Create(_levels);
-        fixed (int* allWords = panel.Words)
-        fixed (float* scales = panel.Scales, offsets = panel.Offsets)
+        float* scales = panel.Scales, offsets = panel.Offsets;
+        var words = panel.Words + first / perWord * PanelColumns;
+        var (group, inGroup) = Math.DivRem(first, _groupSize);
+        for (var input = 0; input < depth; input += perWord, words += PanelColumns, target += perWord * stride)
         {
-            var words = allWords + first / perWord * PanelColumns;
-            var (group, inGroup) = Math.DivRem(first, _groupSize);
-            for (var input = 0; input < depth; input += perWord, words += PanelColumns, target += perWord * stride)
+            for (var column = 0; column < PanelColumns; column += Simd.Lanes)
             {
-                for (var column = 0; column < PanelColumns; column += Simd.Lanes)
-                {
-                    Simd.Prefetch(words + column + 8 * PanelColumns);
-                    var at = group * PanelColumns + column;
-                    Vector512<float> scale = Vector512.Load(scales + at), offset = offsets is null ? default : Vector512.Load(offsets + at);
-                    var codes = Vector512.Load(words + column);
-                    var output = target + column;
-                    if (perWord == 4)
-                        for (var i = 0; i < 4; i++, codes >>= 8, output += stride)
-                            Vector512.FusedMultiplyAdd(scale, Vector512.ConvertToSingle(codes << 24 >> 24), offset).Store(output);
-                    else if (_levels is null)
-                        for (var i = 0; i < 8; i++, codes >>= 4, output += stride)
-                            Vector512.FusedMultiplyAdd(scale, Vector512.ConvertToSingle(codes & Vector512.Create(15)), offset)
-                                .Store(output);
-                    else
-                        for (var i = 0; i < 8; i++, codes >>= 4, output += stride)
-                            Vector512.FusedMultiplyAdd(scale, LookUp(levels, codes & Vector512.Create(15)), offset).Store(output);
-                }
-                if ((inGroup += perWord) == _groupSize)
-                    (group, inGroup) = (group + 1, 0);
+                Simd.Prefetch(words + column + 8 * PanelColumns);
+                var at = group * PanelColumns + column;
+                Vector512<float> scale = Vector512.Load(scales + at), offset = offsets is null ? default : Vector512.Load(offsets + at);
+                var codes = Vector512.Load(words + column);
+                var output = target + column;
+                if (perWord == 4)
+                    for (var i = 0; i < 4; i++, codes >>= 8, output += stride)
+                        Vector512.FusedMultiplyAdd(scale, Vector512.ConvertToSingle(codes << 24 >> 24), offset).Store(output);
+                else if (_levels is null)
+                    for (var i = 0; i < 8; i++, codes >>= 4, output += stride)
+                        Vector512.FusedMultiplyAdd(scale, Vector512.ConvertToSingle(codes & Vector512.Create(15)), offset)
+                            .Store(output);
+                else
+                    for (var i = 0; i < 8; i++, codes >>= 4, output += stride)
+                        Vector512.FusedMultiplyAdd(scale, LookUp(levels, codes & Vector512.Create(15)), offset).Store(output);
             }
+            if ((inGroup += perWord) == _groupSize)
+                (group, inGroup) = (group + 1, 0);
         }
     }
 
     /// <summary>The weights of one output, which are a token's embedding.</summary>
     public void Row(int output, Span<float> target)
     {
-        var (panel, column, perWord) = (_panels[output / PanelColumns], output % PanelColumns, WordBits / _bits);
+        var (panel, column, perWord) = (PanelAt(output / PanelColumns), output % PanelColumns, WordBits / _bits);
         for (var i = 0; i < Inputs; i++)
         {
             var (word, at) = (panel.Words[i / perWord * PanelColumns + column] >> i % perWord * _bits, i / _groupSize * PanelColumns
                 + column);
             var level = _bits == 8 ? (sbyte)word : _levels?[word & 15] ?? word & 15;
-            target[i] = MathF.FusedMultiplyAdd(panel.Scales[at], level, panel.Offsets?[at] ?? 0);
+            target[i] = MathF.FusedMultiplyAdd(panel.Scales[at], level, HasOffsets ? panel.Offsets[at] : 0);
         }
     }
 
@@ -98,13 +122,14 @@ internal sealed unsafe class QuantizedMatrix
     private static Vector256<float> LookUp(Vector512<float> levels, Vector256<int> codes) =>
         Vector256.Shuffle(levels.GetLower(), codes) | Vector256.Shuffle(levels.GetUpper(), codes - Vector256.Create(Simd.Width));
 
-    private static bool AreFinite(float[]? values) => values is null || TensorPrimitives.IsFiniteAll<float>(values);
+    private static bool AreFinite(ReadOnlySpan<float> values) => values.IsEmpty || TensorPrimitives.IsFiniteAll(values);
 
-    private Panel Pack(QuantizedRows source, int firstRow)
+    private void Pack(QuantizedRows source, int index)
     {
         var (perWord, mask, groups) = (WordBits / _bits, (1 << _bits) - 1, source.Groups);
-        var panel = new Panel(new int[Inputs / perWord * PanelColumns], new float[groups * PanelColumns],
-            source.HasOffsets ? new float[groups * PanelColumns] : null);
+        var panel = PanelAt(index);
+        var firstRow = index * PanelColumns;
+        new Span<float>(panel.Scales, _panelWords).Clear();
         var (codes, scales, offsets) = (new sbyte[Inputs], new float[groups], new float[groups]);
         for (var column = 0; column < Math.Min(PanelColumns, Outputs - firstRow); column++)
         {
@@ -115,12 +140,17 @@ internal sealed unsafe class QuantizedMatrix
             for (var group = 0; group < groups; group++)
             {
                 panel.Scales[group * PanelColumns + column] = scales[group];
-                panel.Offsets?[group * PanelColumns + column] = offsets[group];
+                if (HasOffsets)
+                    panel.Offsets[group * PanelColumns + column] = offsets[group];
             }
         }
-        return panel;
     }
 
-    /// <summary>Words [inputs / codes per word, 48]; scales and offsets [groups, 48].</summary>
-    private sealed record Panel(int[] Words, float[] Scales, float[]? Offsets);
+    /// <param name="offsets">Null if the matrix has none.</param>
+    internal readonly struct Panel(int* words, float* scales, float* offsets)
+    {
+        public int* Words => words;
+        public float* Scales => scales;
+        public float* Offsets => offsets;
+    }
 }

@@ -239,19 +239,4 @@ internal static unsafe partial class RegisterTile
                 z.Store(c + 2 * Strip);
         }
     }
-
-    /// <summary>A number that is a constant to the compiler.</summary>
-    private interface ICount
-    {
-        static abstract int Value { get; }
-    }
-
-    private readonly struct One : ICount { public static int Value => 1; }
-    private readonly struct Two : ICount { public static int Value => 2; }
-    private readonly struct Three : ICount { public static int Value => 3; }
-    private readonly struct Four : ICount { public static int Value => 4; }
-    private readonly struct Five : ICount { public static int Value => 5; }
-    private readonly struct Six : ICount { public static int Value => 6; }
-    private readonly struct Seven : ICount { public static int Value => 7; }
-    private readonly struct Eight : ICount { public static int Value => 8; }
 }

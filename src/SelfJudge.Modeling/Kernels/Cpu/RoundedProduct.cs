@@ -35,7 +35,7 @@ internal static unsafe class RoundedProduct
     public static void Multiply(MatrixView a, MatrixView b, MatrixView c, MatrixView add = default)
     {
         MatrixProduct.Check(a, b.Rows, b.Columns, c, add);
-        Multiply(a, b, null, 0, c, add);
+        KernelTeam.ForBlocks(a, b, c, add, (left, right, target, sum) => Multiply(left, right, null, 0, target, sum));
     }
 
     /// <summary>The same with a matrix that is packed already, or with some of its panels.</summary>

@@ -66,11 +66,12 @@ public sealed partial class TorchKernels
 
     private Tensor AttendPadded(Tensor qkv, HeadLayout heads, int[] offsets, int[]? shared, HeldRows? held)
     {
-        var rectangles = new PaddedSequences(offsets, shared, held);
-        Tensor Rectangle(Tensor rows) =>
-            Functions.Call("attend", rows, rectangles.Length, heads.Heads, heads.KeyValueHeads, heads.Window ?? 0, heads.ScoreCap ?? 0);
-        if (rectangles.IsRectangle)
-            return Rectangle(qkv);
+        var padded = new PaddedSequences(offsets, shared, held);
+        Tensor Rectangle(Tensor rows, int longest) =>
+            Functions.Call("attend", rows, padded.LengthOf(longest), heads.Heads, heads.KeyValueHeads, heads.Window ?? 0,
+                heads.ScoreCap ?? 0);
+        if (padded.IsRectangle)
+            return Rectangle(qkv, 0);
         // What is held comes after the rows, without queries, for which nobody asks.
         if (held is { Rows.Length: > 0 })
         {
@@ -78,9 +79,8 @@ public sealed partial class TorchKernels
             qkv = Ops.Concatenate(0, qkv,
                 Like(qkv, Ops.Concatenate(1, Ops.Zeros(qkv.device, held.Rows.Length, heads.QueryWidth), keysValues)));
         }
-        var indices = Once(offsets, () => [.. rectangles.Indices().SelectMany(r => new[] { r.Padding, r.Packing })
-            .Select(rows => Ops.FromArray(rows, qkv.device))]);
-        Tensor[] parts = [.. indices.Chunk(2).Select(pair => Ops.Rows(Rectangle(Ops.Rows(qkv, pair[0])), pair[1]))];
-        return parts.Length == 1 ? parts[0] : Ops.Concatenate(0, parts);
+        var indices = Once(offsets, () => [.. padded.Indices().Select(rows => Ops.FromArray(rows, qkv.device))]);
+        Tensor[] parts = [.. padded.Rectangles.Select((sequences, i) => Rectangle(Ops.Rows(qkv, indices[i]), sequences[0]))];
+        return Ops.Rows(parts.Length == 1 ? parts[0] : Ops.Concatenate(0, parts), indices[^1]);
     }
 }
