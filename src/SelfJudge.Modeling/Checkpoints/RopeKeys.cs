@@ -8,7 +8,7 @@ namespace SelfJudge.Modeling.Checkpoints;
 /// <summary>The keys of a configuration that describe rotary positions. Both spellings are read, and the older one is written.</summary>
 internal static class RopeKeys
 {
-    private const string LongRope = "longrope", Original = "original_max_position_embeddings", Theta = "rope_theta",
+    private const string LongRope = "longrope", Yarn = "yarn", Original = "original_max_position_embeddings", Theta = "rope_theta",
         LocalTheta = "rope_local_base_freq";
 
     public static DecoderConfig Read(JsonObject json, DecoderConfig config)
@@ -20,7 +20,7 @@ internal static class RopeKeys
         {
             // Newer files have parameters for each kind of layer.
             var local = rope?["sliding_attention"] as JsonObject;
-            if (ParseScaling(local, family) is not null)
+            if (ParseScaling(local, config) is not null)
                 throw new InvalidDataException("a rope scaling of sliding_attention is not supported");
             config = config with
             {
@@ -31,8 +31,11 @@ internal static class RopeKeys
         config = config with
         {
             RopeTheta = Positive(rope?.Value<double>(Theta) ?? json.Value<double>(Theta) ?? family.DefaultRopeTheta, Theta),
-            RopeScaling = ParseScaling(rope, family),
+            RopeScaling = ParseScaling(rope, config),
         };
+        // YaRN divides by the logarithm of the base.
+        if (config is { RopeScaling.Type: Yarn, RopeTheta: <= 1 })
+            throw new InvalidDataException($"{Theta} must be more than 1 with a rope scaling of type yarn");
         return rope is not null && TypeOf(rope) == LongRope ? WithLongRope(json, rope, config) : config;
     }
 
@@ -45,6 +48,15 @@ internal static class RopeKeys
         {
             null => null,
             { Type: "linear" } scaling => new JsonObject { ["rope_type"] = "linear", ["factor"] = scaling.Factor },
+            { Type: Yarn } scaling => new JsonObject
+            {
+                ["rope_type"] = Yarn,
+                ["factor"] = Fraction(scaling.Factor),
+                ["attention_factor"] = Fraction(scaling.Magnitude),
+                ["beta_fast"] = Fraction(scaling.BetaFast),
+                ["beta_slow"] = Fraction(scaling.BetaSlow),
+                [Original] = scaling.OriginalMaxPositionEmbeddings,
+            },
             { ShortFactors: { } near, LongFactors: { } far } => new JsonObject
             {
                 ["type"] = LongRope,
@@ -100,10 +112,11 @@ internal static class RopeKeys
         return (json["rope_parameters"] ?? json["rope_scaling"]) as JsonObject;
     }
 
-    private static RopeScaling? ParseScaling(JsonObject? rope, Architecture family)
+    private static RopeScaling? ParseScaling(JsonObject? rope, DecoderConfig config)
     {
         if (rope is null)
             return null;
+        var family = config.Architecture;
         var type = TypeOf(rope);
         double Factor(string key) =>
             Positive(rope.Value<double>(key) ?? throw new InvalidDataException($"{key} of the rope scaling is missing"), key);
@@ -112,8 +125,10 @@ internal static class RopeKeys
             "default" => [],
             "linear" => ["factor"],
             "llama3" => ["factor", "low_freq_factor", "high_freq_factor"],
+            // Phi's configurations mean LongRoPE by that name.
+            Yarn when !family.HasLongRope => ["factor", "attention_factor", "beta_fast", "beta_slow"],
             LongRope when family.HasLongRope => ["short_factor", "long_factor"],
-            _ => throw new InvalidDataException($"rope scaling of type {type} is not supported; supported are linear and llama3"),
+            _ => throw new InvalidDataException($"rope scaling of type {type} is not supported; supported are linear, llama3 and yarn"),
         };
         if (!family.Factors.ContainsKey(FactorKeys.RotaryShare))
             CheckFactor(rope, FactorKeys.RotaryShare, 1);
@@ -125,6 +140,15 @@ internal static class RopeKeys
         {
             case "linear":
                 return new RopeScaling(type, Factor("factor"));
+            case Yarn:
+                double Optional(string key, double usual) => rope[key] is null ? usual : Factor(key);
+                return new RopeScaling(type, Factor("factor"))
+                {
+                    OriginalMaxPositionEmbeddings = Dimension(rope, Original, usual: config.MaxPositionEmbeddings),
+                    BetaFast = Optional("beta_fast", 32),
+                    BetaSlow = Optional("beta_slow", 1),
+                    Magnitude = Optional("attention_factor", 1 + 0.1 * Math.Log(Math.Max(1, Factor("factor")))),
+                };
             case "llama3":
                 var (low, high) = (Factor("low_freq_factor"), Factor("high_freq_factor"));
                 return high > low ? new RopeScaling(type, Factor("factor"), low, high, Dimension(rope, "original_max_position_embeddings"))

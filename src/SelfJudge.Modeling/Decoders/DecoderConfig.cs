@@ -97,7 +97,7 @@ public sealed record DecoderConfig
 }
 
 /// <summary>How rotary frequencies are stretched for contexts longer than the model was trained on.</summary>
-/// <param name="Type"><c>linear</c>, <c>llama3</c> or <c>longrope</c>.</param>
+/// <param name="Type"><c>linear</c>, <c>llama3</c>, <c>yarn</c> or <c>longrope</c>.</param>
 public sealed record RopeScaling(string Type, double Factor, double LowFreqFactor = 1, double HighFreqFactor = 4,
     int OriginalMaxPositionEmbeddings = 8192)
 {
@@ -106,6 +106,12 @@ public sealed record RopeScaling(string Type, double Factor, double LowFreqFacto
 
     /// <summary>The same for longer sequences.</summary>
     public IReadOnlyList<double>? LongFactors { get; init; }
+
+    /// <summary>YaRN leaves a frequency alone that turns more often than this within the original positions.</summary>
+    public double BetaFast { get; init; } = 32;
+
+    /// <summary>It divides one that turns less often than this by the whole factor.</summary>
+    public double BetaSlow { get; init; } = 1;
 
     /// <summary>The factor on what is rotated.</summary>
     public double Magnitude { get; init; } = 1;

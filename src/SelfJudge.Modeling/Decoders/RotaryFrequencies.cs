@@ -11,6 +11,8 @@ public static class RotaryFrequencies
     public static double[] Compute(DecoderConfig config, bool isLong = false)
     {
         var frequencies = Plain(config, config.RopeTheta);
+        if (config.RopeScaling is { Type: "yarn" } yarn)
+            return Yarn(frequencies, yarn, config.RopeTheta);
         return config.RopeScaling is { ShortFactors: { } near, LongFactors: { } far }
             ? [.. frequencies.Zip(isLong ? far : near, (frequency, factor) => frequency / factor)]
             : Array.ConvertAll(frequencies, frequency => Scale(frequency, config.RopeScaling));
@@ -28,6 +30,18 @@ public static class RotaryFrequencies
 
     private static double[] Plain(DecoderConfig config, double theta) =>
         [.. Enumerable.Range(0, config.RotaryDim / 2).Select(i => Math.Pow(theta, -2.0 * i / config.RotaryDim))];
+
+    // YaRN (Peng et al. 2023). Between the last frequency that is left alone and the first that is divided, the two are mixed by index.
+    private static double[] Yarn(double[] frequencies, RopeScaling yarn, double theta)
+    {
+        double IndexOf(double turns) =>
+            frequencies.Length * Math.Log(yarn.OriginalMaxPositionEmbeddings / (2 * Math.PI * turns)) / Math.Log(theta);
+        var first = Math.Max(0, Math.Floor(IndexOf(yarn.BetaFast)));
+        var last = Math.Min(2 * frequencies.Length - 1, Math.Ceiling(IndexOf(yarn.BetaSlow)));
+        var width = first == last ? 0.001 : last - first;
+        return [.. frequencies.Select((frequency, i) =>
+            double.Lerp(frequency, frequency / yarn.Factor, Math.Clamp((i - first) / width, 0, 1)))];
+    }
 
     // Type llama3: wavelengths far beyond the original context are stretched by the factor, short ones are left alone,
     // those between are interpolated (the formula of the Llama 3.1 reference code).

@@ -81,6 +81,9 @@ internal static class GgufConfig
 
     private static JsonObject? RopeScaling(JsonObject json, JsonObject keys, Func<string, float[]?> vector)
     {
+        // llama.cpp has further keys for it, which are not read.
+        if (keys.Text("rope.scaling.type") == "yarn")
+            throw new InvalidDataException("rope scaling of type yarn is not read from a GGUF file");
         // The file has only the resulting factors. All of Llama 3's share these settings; GgufCheckpoint checks the result.
         if (vector("rope_freqs.weight") is { } factors)
             return new()

@@ -37,7 +37,7 @@ public sealed partial class ModelFolderTests
     [InlineData("position_embedding_type", "\"alibi\"", "position_embedding_type is alibi; supported is rope")]
     [InlineData("rms_norm_eps", "-1", "rms_norm_eps is -1; it must be 0 or more")]
     [InlineData("rope_scaling", "{\"rope_type\": \"dynamic\", \"factor\": 2}",
-        "rope scaling of type dynamic is not supported; supported are linear and llama3")]
+        "rope scaling of type dynamic is not supported; supported are linear, llama3 and yarn")]
     [InlineData("rope_scaling", "{\"type\": \"longrope\", \"short_factor\": [1], \"long_factor\": [1]}",
         "rope scaling of type longrope is not supported")]
     [InlineData("rope_scaling", "{\"factor\": 8.0}", "factor of the rope scaling is not supported where its type is default")]
@@ -63,8 +63,8 @@ public sealed partial class ModelFolderTests
     [InlineData("architectures", "[\"Qwen2ForCausalLM\"]",
         "architectures names Qwen2ForCausalLM; supported are LlamaForCausalLM, LlamaForSequenceClassification")]
     [InlineData("num_key_value_heads", "3", "num_attention_heads (4) is not a multiple of num_key_value_heads (3)")]
-    [InlineData("rope_scaling", "{\"rope_type\": \"yarn\", \"factor\": 2}",
-        "rope scaling of type yarn is not supported; supported are linear and llama3")]
+    [InlineData("rope_scaling", "{\"rope_type\": \"dynamic\", \"factor\": 2}",
+        "rope scaling of type dynamic is not supported; supported are linear, llama3 and yarn")]
     [InlineData("vocab_size", "\"many\"", "config.json: vocab_size is \"many\", which is no integer of 32 bits")]
     public void A_configuration_that_is_not_supported_says_why(string key, string value, string message)
     {
@@ -152,8 +152,8 @@ public sealed partial class ModelFolderTests
         "layer_types names sliding_attention, and use_sliding_window is not true")]
     [InlineData(", \"use_mrope\": true", "use_mrope is true, which is not supported")]
     [InlineData(", \"mlp_bias\": true", "mlp_bias is true, which is not supported")]
-    [InlineData(", \"rope_scaling\": {\"rope_type\": \"yarn\", \"factor\": 4}",
-        "rope scaling of type yarn is not supported; supported are linear and llama3")]
+    [InlineData(", \"rope_scaling\": {\"rope_type\": \"dynamic\", \"factor\": 4}",
+        "rope scaling of type dynamic is not supported; supported are linear, llama3 and yarn")]
     [InlineData(", \"architectures\": [\"LlamaForCausalLM\"]", "architectures names LlamaForCausalLM; supported are Qwen")]
     [InlineData(", \"num_experts\": 8", "num_experts is 8, which is not supported")]
     public void What_a_qwen_asks_for_and_is_not_supported_is_named(string keys, string message)

@@ -45,6 +45,7 @@ internal sealed record GgufFamily(string Name)
             (config.AttentionBias && Name is not ("llama" or "granite"), "attention_bias"),
             (config.HeadDim * config.NumAttentionHeads != config.HiddenSize && Name is "qwen2" or "phi3" or "olmo2", "its own head_dim"),
             (config.RopeScaling?.Type == "llama3" && Name != "llama", "rope scaling of type llama3"),
+            (config.RopeScaling?.Type == "yarn", "rope scaling of type yarn"),
             (config.Experts is { DenseLayers.Count: > 0 }, "layers without experts"),
             (config.Experts is { NormalizesWeights: false }, "norm_topk_prob false"),
             (config.RotatedLayers?.Index().Any(l => l.Item != (l.Index % 4 != 3)) ?? Name == "smollm3" && layers.Count >= 4,
