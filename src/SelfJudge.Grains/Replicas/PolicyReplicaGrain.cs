@@ -17,6 +17,13 @@ namespace SelfJudge.Grains.Replicas;
 [Reentrant, OnModelHost(byKey: true), Immovable, GrainType("policy-replica")]
 public sealed class PolicyReplicaGrain(IModelHost host) : Grain, IPolicyReplicaGrain
 {
+    // Passing a token on costs about as much as drawing it from a small model. Beyond so many streams, each gathers its tokens a while.
+    private const int FewStreams = 16;
+
+    private static readonly TimeSpan Gathering = TimeSpan.FromMilliseconds(150);
+
+    private int _streams;
+
     // Use the thread pool: the grain's own thread would decode a batch's samples one by one while the device waits.
     public Task<SampleResponse> Sample(SampleRequest request, CancellationToken cancellation) => Task.Run(async () =>
     {
@@ -45,12 +52,19 @@ public sealed class PolicyReplicaGrain(IModelHost host) : Grain, IPolicyReplicaG
         _ = writing.ContinueWith(_ => pieces.Writer.Complete(), TaskScheduler.Default);
         try
         {
-            await foreach (var piece in pieces.Reader.ReadAllAsync(cancellation))
-                yield return piece;
+            Interlocked.Increment(ref _streams);
+            while (await pieces.Reader.WaitToReadAsync(cancellation))
+            {
+                while (pieces.Reader.TryRead(out var piece))
+                    yield return piece;
+                if (_streams > FewStreams)
+                    await Task.WhenAny(writing, Task.Delay(Gathering, host.Time, cancellation));
+            }
             await writing;
         }
         finally
         {
+            Interlocked.Decrement(ref _streams);
             await abandoned.CancelAsync();
         }
     }

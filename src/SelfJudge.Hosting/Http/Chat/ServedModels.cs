@@ -90,7 +90,9 @@ internal sealed class ServedModels : IDisposable
         return (parts[0], _clients?[parts[0]] ?? throw StillLoading, samples, served.Samples);
     }
 
-    public PromptEncoder EncoderOf(SubmittedModel model) => _encoders.GetOrAdd(model.Id, _ => ReadEncoder(model));
+    /// <param name="loaded">When the model was loaded. Some templates write that date.</param>
+    public PromptEncoder EncoderOf(SubmittedModel model, DateTimeOffset loaded) =>
+        _encoders.GetOrAdd(model.Id, _ => ReadEncoder(model, loaded));
 
     public ChatFormat FormatOf(SubmittedModel model) =>
         _formats.GetOrAdd(model.Id, _ => new ChatFormat(model.Chain[0].Folder is null ? null : ReadEncoder(model).Dialogue));
@@ -115,8 +117,8 @@ internal sealed class ServedModels : IDisposable
         return served.UsesGenerationConfig ? GenerationConfig.AppliedTo(model) : model;
     }
 
-    private static PromptEncoder ReadEncoder(SubmittedModel model) =>
-        ModelFolder.ReadEncoder(model.Chain[0].Folder!, model.Chain[^1].DialogueTemplate);
+    private static PromptEncoder ReadEncoder(SubmittedModel model, DateTimeOffset now = default) =>
+        ModelFolder.ReadEncoder(model.Chain[0].Folder!, model.Chain[^1].DialogueTemplate, now: now);
 
     private CallMeter MeterOf(string name, TimeProvider time) => _meters.GetOrAdd(name, _ => new CallMeter(name, time));
 }

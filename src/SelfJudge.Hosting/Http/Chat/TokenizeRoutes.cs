@@ -32,13 +32,16 @@ internal sealed record TokenizeResponse(int Count, int MaxModelLen, int[] Tokens
 /// <summary><c>/tokenize</c>, by which clients count tokens and find the ids for <c>logit_bias</c>.</summary>
 internal static class TokenizeRoutes
 {
-    public static void Map(ApiRoutes routes) =>
+    public static void Map(ApiRoutes routes)
+    {
+        var started = routes.Time.GetLocalNow();
         routes.Post<TokenizeRequest, TokenizeResponse>("/tokenize", "tokenize", "Turn a text or a dialogue into ids.", (call, request) =>
         {
-            var encoder = routes.Models.EncoderOf(call.Find(request.Model ?? routes.Models.Names.First()).Client.Model);
+            var encoder = routes.Models.EncoderOf(call.Find(request.Model ?? routes.Models.Names.First()).Client.Model, started);
             var ids = IdsOf(request, encoder);
             return call.Answer(new TokenizeResponse(ids.Length, encoder.MaxLength, ids));
         });
+    }
 
     private static int[] IdsOf(TokenizeRequest request, PromptEncoder encoder)
     {
