@@ -63,8 +63,8 @@ public sealed partial class ModelFolderTests
     [InlineData("architectures", "[\"Qwen2ForCausalLM\"]",
         "architectures names Qwen2ForCausalLM; supported are LlamaForCausalLM, LlamaForSequenceClassification")]
     [InlineData("num_key_value_heads", "3", "num_attention_heads (4) is not a multiple of num_key_value_heads (3)")]
-    [InlineData("rope_scaling", "{\"rope_type\": \"dynamic\", \"factor\": 2}",
-        "rope scaling of type dynamic is not supported; supported are linear, llama3 and yarn")]
+    [InlineData("rope_scaling", "{\"rope_type\": \"yarn\", \"factor\": 2, \"mscale\": 1}",
+        "mscale of the rope scaling is not supported where its type is yarn")]
     [InlineData("vocab_size", "\"many\"", "config.json: vocab_size is \"many\", which is no integer of 32 bits")]
     public void A_configuration_that_is_not_supported_says_why(string key, string value, string message)
     {

@@ -17,8 +17,6 @@ internal sealed partial class ApiRoutes(WebApplication app, Func<HttpContext, Ac
     private readonly RequestInstruments _instruments = app.Services.GetRequiredService<RequestInstruments>();
     private readonly TimeProvider _time = app.Services.GetRequiredService<TimeProvider>();
 
-    public TimeProvider Time => _time;
-
     public ServedModels Models => _models;
 
     public TimeProvider Time => _time;
