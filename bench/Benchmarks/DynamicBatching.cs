@@ -17,7 +17,7 @@ internal static class DynamicBatching
     {
         var folder = Path.Combine(bench.Folder, "batching");
         await bench.Host.SaveAsync(Workbench.Demo, folder, "");
-        using var solitary = new ModelHost(new ModelHostOptions { Name = "bench-alone", BatchWindow = TimeSpan.Zero });
+        using var solitary = new ModelHost(new() { Name = "bench-alone", BatchWindow = TimeSpan.Zero, CachesPrompts = false });
         await solitary.LoadAsync(Alone, new ModelSource(folder, null, null, bench.Recipe.Model.DialogueTemplate), CancellationToken.None);
         var results = await Rounds.Alternate(RoundCount,
             () => Rounds.Seconds(async () =>

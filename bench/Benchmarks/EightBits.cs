@@ -55,7 +55,7 @@ internal static class EightBits
     private static async Task<ModelHost> Open(string folder, WeightDtype dtype)
     {
         // llama.cpp reads its prompt in every round too.
-        var host = new ModelHost(new ModelHostOptions { Dtype = dtype, PrefixCacheBytes = 0 });
+        var host = new ModelHost(new ModelHostOptions { Dtype = dtype, CachesPrompts = false });
         await host.LoadAsync(Name, new ModelSource(folder, null, null, DialogueTemplate.Auto), default);
         return host;
     }

@@ -59,7 +59,7 @@ internal static class RealTypes
 
         public static async Task<Case> Open(string type, string folder, WeightDtype dtype)
         {
-            var host = new ModelHost(new ModelHostOptions { Name = type, Dtype = dtype });
+            var host = new ModelHost(new ModelHostOptions { Name = type, Dtype = dtype, CachesPrompts = false });
             await host.LoadAsync(Name, new ModelSource(folder, null, null, DialogueTemplate.Auto), default);
             var lora = new LoraConfig(8, 16, ["q_proj", "v_proj"]);
             return new(type, host, await host.OpenTrainingAsync(new($"{Name}/dpo", Name, Name, lora, 1, new OptimizerOptions()), default));

@@ -22,7 +22,7 @@ internal static class WeightTypes
         var figures = new List<Figure>();
         foreach (var prompts in new[] { 64, 1 })
         {
-            var hosts = types.Select(t => new ModelHost(new ModelHostOptions { Name = $"bench-{t}", Dtype = t })).ToList();
+            var hosts = types.Select(t => new ModelHost(new() { Name = $"bench-{t}", Dtype = t, CachesPrompts = false })).ToList();
             foreach (var host in hosts)
                 await host.LoadAsync(Model, Workbench.Llama15M(), CancellationToken.None);
             var results = await Rounds.Alternate(RoundCount,

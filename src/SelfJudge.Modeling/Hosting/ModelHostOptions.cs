@@ -114,6 +114,9 @@ public sealed record ModelHostOptions
     /// </summary>
     public long PrefixCacheBytes { get => _prefixCacheBytes ?? 64 << 20; init => _prefixCacheBytes = value; }
 
+    /// <summary>Whether sampling uses the prefix cache. A benchmark that repeats its prompts switches that off.</summary>
+    internal bool CachesPrompts { get; init; } = true;
+
     internal bool StatesPrefixCacheBytes => _prefixCacheBytes is not null;
 
     /// <summary>Memory for the keys and values of all that is generated at once. Null is half of what is free when generation

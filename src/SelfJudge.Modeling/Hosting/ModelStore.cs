@@ -253,8 +253,9 @@ internal sealed class ModelStore(ModelHostOptions options, HostDevice device, Ti
         if (device.HasEightBits)
             weights.Weights.CopyToEightBits();
         var inference = device.HasEightBits ? new DecoderModel(weights.Weights, adapter, CpuKernels.EightBits) : null;
+        var prefixes = options.CachesPrompts ? Prefixes : null;
         return new HostedModel(id, weights, adapter, model, encoder, device.Workers,
-            decoder => new Lane(decoder, options.MaxForwardTokens, Budget, device.Graphs) { Prefixes = Prefixes }, inference)
+            decoder => new Lane(decoder, options.MaxForwardTokens, Budget, device.Graphs) { Prefixes = prefixes }, inference)
         {
             HasValueHead = head == ScalarHead.Value,
         };
