@@ -97,9 +97,11 @@ public sealed class RedisClusterTests(UninterruptedRun uninterrupted) : IDisposa
         await using var coordinating = await Silo.Start(_folder, [.. redis.Cluster("ours"), "--no-model-host"]);
         // Slow, so that the run is not over before it is struck.
         Task<Silo> Host(string name) =>
-            Silo.Start(_folder, [.. redis.Cluster("ours"), "--model-host", name, "--simulated-speed", "1000"]);
+            Silo.Start(_folder, [.. redis.Cluster("ours"), "--model-host", name, "--simulated-speed", "400"]);
         await using var first = await Host("host-1");
         await using var second = await Host("host-2");
+        // A silo's first answer about its metrics can take longer than the rest of the run.
+        await Task.WhenAll(first.SampledTokens(), second.SampledTokens());
         await using var client = Train(redis);
         await client.Until(() => SmallRun.NewestCheckpoint(Run) > SmallRun.JsftSteps + 1, "a checkpoint of self-training");
         await strike(first, second);

@@ -22,12 +22,11 @@ internal sealed record ToolDefinition(string Name, string? Description = null, J
 
     /// <summary>The JSON schema of a call of one of these tools, as a format has it.</summary>
     /// <exception cref="ArgumentException">A strict tool has a keyword that is not enforced.</exception>
-    public static string SchemaOfCall(IReadOnlyList<ToolDefinition> tools, ToolFormat format, int mostCalls)
+    public static string SchemaOfCall(IReadOnlyList<ToolDefinition> tools, ToolFormat format)
     {
         var call = new JsonObject { ["anyOf"] = new JsonArray([.. tools.Select((tool, i) => Call(tool.Name, format, $"#/$defs/{i}"))]) };
-        var schema = format.IsList ? new JsonObject { ["type"] = "array", ["items"] = call, ["minItems"] = 1 } : call;
-        if (format.IsList && mostCalls == 1)
-            schema["maxItems"] = 1;
+        // One call, because a weak model would repeat its call until it runs out of tokens.
+        var schema = format.IsList ? new JsonObject { ["type"] = "array", ["items"] = call, ["minItems"] = 1, ["maxItems"] = 1 } : call;
         schema["$defs"] = new JsonObject(tools.Select((tool, i) => KeyValuePair.Create($"{i}", Moved(tool.Enforced(), $"#/$defs/{i}"))));
         return schema.ToJsonString();
     }

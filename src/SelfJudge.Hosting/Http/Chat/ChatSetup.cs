@@ -79,7 +79,7 @@ internal sealed class ChatSetup
             Steering = (request.Steering ?? new()) with
             {
                 IgnoreEos = false,
-                JsonSchema = ToolDefinition.SchemaOfCall(_demanded, format, _offer.MostCalls),
+                JsonSchema = ToolDefinition.SchemaOfCall(_demanded, format),
                 JsonOpening = format.Opening,
                 JsonClosing = format.Closing,
             },
