@@ -16,8 +16,9 @@ internal sealed class AdapterDeltas
         using var tensors = AdapterFolder.OpenWeights(folder, model, Config);
         Arrays = [.. ParameterLayout.Of(model, Config).Parameters.Select(p => ReadWhole(tensors, p))];
         var byName = Arrays.ToDictionary(a => a.Name, StringComparer.Ordinal);
-        _deltas = (from layer in Enumerable.Range(0, model.NumHiddenLayers)
-                   from projection in Projection.All(model)
+        _deltas = (from found in Projection.InLayers(model)
+                   let layer = found.Layer
+                   let projection = found.Projection
                    where Config.Targets(layer, projection)
                    let a = byName[TensorNames.Adapter(layer, projection, "A")].Values
                    let b = byName[TensorNames.Adapter(layer, projection, "B")].Values

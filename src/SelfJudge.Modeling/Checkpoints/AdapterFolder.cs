@@ -100,7 +100,12 @@ public static class AdapterFolder
         var tensors = SafeTensorsCheckpoint.OfFile(path);
         try
         {
-            tensors.Check(ParameterLayout.Of(model, config), _ => false);
+            tensors.Check(ParameterLayout.Of(model, config), name => model.IsTextPart && Multimodal.IsOfTower(name));
+            // Training on text leaves what PEFT has put beside the towers at zero, so nothing is lost without it.
+            if (tensors.Sources(name => Multimodal.IsOfTower(name) && !name.Contains(".lora_A.", StringComparison.Ordinal))
+                .Find(tensor => tensor.Blocks().Any(block => block.Span.ContainsAnyExcept(0f))) is { } trained)
+                throw new InvalidDataException($"{path}: tensor {trained.Name} changes another part of the model than its text, which is "
+                    + "not supported: merge the adapter with PEFT, and use the merged model");
             return tensors;
         }
         catch (ArgumentException e)
@@ -141,10 +146,18 @@ public static class AdapterFolder
             throw new InvalidDataException($"lora_alpha is {alpha}; it must be more than 0, or the adapter does nothing");
         return new LoraConfig(rank, alpha, targets, json.Value<bool>("use_rslora") ?? false, scalarHead)
         {
-            RankPattern = Patterns<int>(json, "rank_pattern", r => r > 0),
-            AlphaPattern = Patterns<float>(json, "alpha_pattern", a => a > 0 && float.IsFinite(a)),
+            RankPattern = ForTextPart(Patterns<int>(json, "rank_pattern", r => r > 0), model),
+            AlphaPattern = ForTextPart(Patterns<float>(json, "alpha_pattern", a => a > 0 && float.IsFinite(a)), model),
+            IsOfTextPart = model?.IsTextPart == true,
         };
     }
+
+    // Patterns may be of a multimodal model's names. Each module gets its value under the end that all of its names share.
+    private static Dictionary<string, T>? ForTextPart<T>(Dictionary<string, T>? patterns, DecoderConfig? model) =>
+        patterns is null || model is not { IsTextPart: true } ? patterns
+        : (from name in Projection.InLayers(model).Select(found => found.Projection.NameIn(found.Layer))
+           from pattern in patterns.Where(p => Multimodal.NamesOf(name).Any(own => ModulePattern.Matches(p.Key, own))).Take(1)
+           select (name["model.".Length..], pattern.Value)).ToDictionary(StringComparer.Ordinal);
 
     private static Dictionary<string, T>? Patterns<T>(JsonObject json, string key, Func<T, bool> isValid)
         where T : struct
@@ -193,7 +206,8 @@ public static class AdapterFolder
             ["r"] = config.Rank,
             ["lora_alpha"] = config.Alpha,
             ["lora_dropout"] = dropout,
-            ["target_modules"] = new JsonArray([.. config.TargetModules.Select(m => (JsonNode)m)]),
+            ["target_modules"] = config.IsOfTextPart ? (JsonNode)Multimodal.TargetPattern(config.TargetModules)
+                : new JsonArray([.. config.TargetModules.Select(m => (JsonNode)m)]),
             ["use_rslora"] = config.RankStabilized,
             ["use_dora"] = false,
             ["bias"] = "none",
@@ -207,6 +221,7 @@ public static class AdapterFolder
             ["layers_pattern"] = null,
             ["revision"] = hub?.Commit,
         }.ToJsonString(Indented));
-        SafeTensors.Write(Path.Combine(folder, WeightsFile), weights);
+        SafeTensors.Write(Path.Combine(folder, WeightsFile),
+            config.IsOfTextPart ? [.. weights.Select(array => array with { Name = Multimodal.AdapterName(array.Name) })] : weights);
     }
 }

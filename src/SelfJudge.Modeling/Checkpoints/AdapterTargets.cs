@@ -20,7 +20,11 @@ internal static class AdapterTargets
     private static readonly string[] OtherModules = ["lm_head", "model.embed_tokens", "score"];
 
     // Of any model: shapes play no part in names.
-    private static readonly Module[] Separate = ModulesOf(AnyOf(Architecture.Llama)), Fused = ModulesOf(AnyOf(Architecture.Phi3));
+    private static readonly Lazy<Module[]>[] OfAnyModel =
+    [
+        .. Architecture.All.Where(family => family.Experts is null).DistinctBy(family => (family.Names, family.Attention))
+            .Select(family => new Lazy<Module[]>(() => ModulesOf(AnyOf(family)))),
+    ];
 
     private static string Supported => $"supported are {string.Join(", ", Projection.Modules)}";
 
@@ -49,24 +53,25 @@ internal static class AdapterTargets
             throw new InvalidDataException(names is null
                 ? $"{Targets} is the pattern {json[Targets]}, which means {other} too; {Supported}"
                 : $"target module {names.Find(name => Projection.Means(name, other))} is not supported; {Supported}");
-        var modules = model is null ? Array.Find([Separate, Fused], all => all.Any(m => isTarget(m.Name))) ?? [] : ModulesOf(model);
-        var matched = Array.FindAll(modules, m => isTarget(m.Name));
+        var modules = model is not null ? ModulesOf(model)
+            : OfAnyModel.Select(all => all.Value).FirstOrDefault(all => all.Any(m => m.Is(isTarget)), []);
+        var matched = Array.FindAll(modules, m => m.Is(isTarget));
         if (matched.Length == 0)
             throw new InvalidDataException(WhyNone(json, names, model));
         var layers = LayersOf(json);
         // A module that is named in full is adapted whatever the layers are.
         var kept = Array.FindAll(matched,
-            m => !isExcluded(m.Name) && (layers?.Contains(m.Layer) != false || names?.Contains(m.Name) == true));
+            m => !m.Is(isExcluded) && (layers?.Contains(m.Layer) != false || names is not null && m.Is(names.Contains)));
         if (kept.Length == 0)
             throw new InvalidDataException($"{Excluded} and {Layers} leave none of the {Targets}");
-        if (names is not null && kept.Length == matched.Length)
+        if (kept.Length == matched.Length && names?.Exists(name => name.Contains("language_model", StringComparison.Ordinal)) == false)
         {
-            Module[] known = model is null ? [.. Separate, .. Fused] : modules;
+            var known = model is null ? OfAnyModel.SelectMany(all => all.Value) : modules;
             return names.FindAll(name => known.Any(m => Projection.Means(name, m.Name)));
         }
-        // Where a projection is meant in every layer, its end says so.
-        return [.. kept.GroupBy(m => m.Projection).SelectMany(same => same.Count() == (model?.NumHiddenLayers ?? MostLayers)
-            ? [same.Key.Module] : same.Select(m => m.Name))];
+        // Where a projection is meant in every layer that has it, its end says so.
+        return [.. kept.GroupBy(m => m.Projection.Module).SelectMany(same =>
+            same.Count() == modules.Count(m => m.Projection.Module == same.Key) ? [same.Key] : same.Select(m => m.Name))];
     }
 
     private static string WhyNone(JsonObject json, List<string>? names, DecoderConfig? model) => (names, model) switch
@@ -112,9 +117,9 @@ internal static class AdapterTargets
 
     private static Module[] ModulesOf(DecoderConfig model) =>
     [
-        .. from projection in Projection.All(model)
-           from layer in Enumerable.Range(0, model.NumHiddenLayers)
-           select new Module(projection.NameIn(layer), layer, projection),
+        .. from found in Projection.InLayers(model).GroupBy(found => found.Projection.Module).SelectMany(same => same)
+           let name = found.Projection.NameIn(found.Layer)
+           select new Module(model.IsTextPart ? Multimodal.NamesOf(name) : [name], found.Layer, found.Projection),
     ];
 
     private static DecoderConfig AnyOf(Architecture family) => new()
@@ -128,7 +133,16 @@ internal static class AdapterTargets
         NumKeyValueHeads = 1,
         HeadDim = 1,
         MaxPositionEmbeddings = 1,
+        Recurrent = family.Recurrence == RecurrenceKind.None ? null : new([.. Enumerable.Range(0, MostLayers).Select(int.IsEvenInteger)], 2,
+            family.Recurrence == RecurrenceKind.GatedDeltaNet ? new(1, 1, 1, 1) : null),
+        LayerEmbeddingSize = family.Attention == AttentionKind.SharedKeys ? 1 : 0,
+        IsTextPart = family.Attention != AttentionKind.Plain,
     };
 
-    private sealed record Module(string Name, int Layer, Projection Projection);
+    private sealed record Module(string[] Names, int Layer, Projection Projection)
+    {
+        public string Name => Names[0];
+
+        public bool Is(Predicate<string> isMeant) => Array.Exists(Names, isMeant);
+    }
 }

@@ -39,6 +39,18 @@ internal sealed class CheckpointTensors(string origin, Dictionary<string, Stored
                 $"{tensors[extra].File}: tensor {extra} is not supported; ignoring it would give wrong results");
     }
 
+    /// <summary>The name that a tensor has in its file, or would have.</summary>
+    public string StoredNameOf(string name) => tensors.GetValueOrDefault(name)?.StoredName ?? name;
+
+    /// <summary>The tensors that are chosen by name, under their stored names and with whatever values they have.</summary>
+    /// <exception cref="InvalidDataException">One is of a type that holds no weights.</exception>
+    public List<TensorSource> Sources(Predicate<string> isChosen) =>
+    [
+        .. tensors.Where(t => isChosen(t.Key)).OrderBy(t => t.Key, StringComparer.Ordinal).Select(t => t.Value.Problem is { } problem
+            ? throw new InvalidDataException($"{t.Value.File}: tensor {t.Key} {problem}")
+            : new TensorSource(StoredNameOf(t.Key), t.Value.Shape, t.Value.Read)),
+    ];
+
     /// <summary>The matrices that a CPU can keep quantized. Those of one product stay so only if all of them are.</summary>
     public Dictionary<string, QuantizedRows> Quantized(DecoderConfig config) => Layer.All(config).SelectMany(layer => layer.Linears)
         .Select(linear => linear.MatrixNames).Append([TensorNames.Embedding]).Append(config.TieWordEmbeddings ? [] : [TensorNames.Head])

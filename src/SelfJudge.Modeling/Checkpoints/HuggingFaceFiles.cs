@@ -52,17 +52,22 @@ internal static class HuggingFaceFiles
         string.Create(CultureInfo.InvariantCulture,
             $"A {config.Architecture.ModelType} model of {ParameterLayout.Of(config).Size:N0} parameters"),
         $"""
-        from transformers import {(config.ScalarHead ? "AutoModelForSequenceClassification" : "AutoModelForCausalLM")}, AutoTokenizer
+        from transformers import {AutoClassOf(config)}, AutoTokenizer
 
         tokenizer = AutoTokenizer.from_pretrained("FOLDER")
-        model = {(config.ScalarHead ? "AutoModelForSequenceClassification" : "AutoModelForCausalLM")}.from_pretrained("FOLDER")
+        model = {AutoClassOf(config)}.from_pretrained("FOLDER")
         """, config.ScalarHead, origin, source is null ? null : HubNameOf(source));
 
     /// <summary>Writes the card of an adapter.</summary>
     /// <param name="origin">As there.</param>
     public static void AddCard(string folder, LoraConfig config, string origin, string baseModel) => AddCard(folder, "peft",
         string.Create(CultureInfo.InvariantCulture, $"A LoRA adapter of rank {config.Rank}"),
-        $"""
+        config is { IsOfTextPart: true, ScalarHead: false } ? """
+        from peft import PeftModel
+        from transformers import AutoModelForImageTextToText
+
+        model = PeftModel.from_pretrained(AutoModelForImageTextToText.from_pretrained("BASE MODEL"), "FOLDER")
+        """ : $"""
         from peft import {(config.ScalarHead ? "AutoPeftModelForSequenceClassification" : "AutoPeftModelForCausalLM")}
 
         model = {(config.ScalarHead ? "AutoPeftModelForSequenceClassification" : "AutoPeftModelForCausalLM")}.from_pretrained("FOLDER")
@@ -85,6 +90,9 @@ internal static class HuggingFaceFiles
 
     /// <summary>Lines as they stand, whatever Markdown would make of them.</summary>
     public static string Verbatim(string lines) => "    " + lines.TrimEnd().ReplaceLineEndings("\n    ");
+
+    private static string AutoClassOf(DecoderConfig config) => config.ScalarHead ? "AutoModelForSequenceClassification"
+        : config.IsTextPart ? "AutoModelForImageTextToText" : "AutoModelForCausalLM";
 
     private static void AddCard(string folder, string library, string title, string use, bool isScored, string origin, string? baseModel) =>
         File.WriteAllText(Path.Combine(folder, Card), $"""

@@ -43,11 +43,18 @@ internal static class ModelConfigFile
     /// key.</exception>
     public static DecoderConfig Parse(JsonObject json)
     {
+        if (Multimodal.TextConfigOf(json) is { } text)
+            return Parse(text) with { IsTextPart = true };
         var type = json.Text("model_type");
         var family = Architecture.All.FirstOrDefault(f => f.ModelType == type)
-            ?? throw new InvalidDataException(
-                $"model_type is {type ?? "missing"}; supported are {string.Join(", ", Architecture.All.Select(f => f.ModelType))}");
+            ?? throw new InvalidDataException($"model_type is {type ?? "missing"}; supported are "
+                + string.Join(", ", Architecture.All.Select(f => f.ModelType).Concat(Multimodal.ModelTypes)));
         QuantizationKeys.Check(json);
+        return Parse(FamilySpellings.ToUsual(json, family), family);
+    }
+
+    private static DecoderConfig Parse(JsonObject json, Architecture family)
+    {
         var isClassifier = ArchitectureOf(json, family).EndsWith(SequenceClassification, StringComparison.Ordinal);
         var attentionBias = json.Value<bool>("attention_bias") ?? false;
         if (attentionBias && family.QkvBias == Presence.Never)
@@ -71,7 +78,7 @@ internal static class ModelConfigFile
         var positions = json["max_position_embeddings"] is null ? family.DefaultPositions : Dimension(json, "max_position_embeddings");
         var layers = Dimension(json, "num_hidden_layers", MaxLayers);
         var (window, slidingLayers) = ParseWindow(json, family, positions, layers);
-        return RopeKeys.Read(json, FamilyKeys.Read(json, new DecoderConfig
+        return RopeKeys.Read(json, FamilyKeys.Read(json, LayerKeys.Read(json, new DecoderConfig
         {
             Architecture = family,
             VocabSize = Dimension(json, "vocab_size"),
@@ -91,7 +98,7 @@ internal static class ModelConfigFile
             BosTokenId = json.Value<int>("bos_token_id"),
             EosTokenIds = ParseEos(json, Dimension(json, "vocab_size")),
             InitializerRange = NotNegative(json.Value<float>("initializer_range") ?? 0.02f, "initializer_range"),
-        }));
+        })));
     }
 
     // The class that the model was saved as; a language model where none is named.
@@ -201,6 +208,7 @@ internal static class ModelConfigFile
         var json = RenderModel(config);
         RopeKeys.Write(json, config);
         FamilyKeys.Write(json, config);
+        LayerKeys.Write(json, config);
         if (config.ScalarHead)
             json["num_labels"] = 1;
         if (config.Architecture.Window != WindowKeys.None)
@@ -217,6 +225,7 @@ internal static class ModelConfigFile
         if (config.SlidingLayers is { } layers)
             json["layer_types"] = new JsonArray(
                 [.. layers.Select(sliding => (JsonNode)(sliding ? "sliding_attention" : "full_attention"))]);
+        FamilySpellings.ToOwn(json, config.Architecture);
         return json;
     }
 

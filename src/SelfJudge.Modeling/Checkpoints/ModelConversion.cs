@@ -14,8 +14,8 @@ public static class ModelConversion
 
     /// <summary>Writes a folder that transformers loads; it then exists whole or not at all.</summary>
     /// <param name="model">The model folder.</param>
-    /// <param name="adapter">An adapter's folder, or null. Merged: W + scale·B·A. Else it goes into <c>adapter/</c> of the target, standing
-    /// on the target.</param>
+    /// <param name="adapter">An adapter's folder, or null. Merged: W + scale·B·A. Else it goes into <c>adapter/</c> of the target,
+    /// standing on the target.</param>
     /// <param name="bf16">Write BF16, rounded to nearest, instead of F32.</param>
     /// <param name="maxShardBytes">More weights than that are divided among several files; see <see cref="ShardedSafeTensors"/>.</param>
     /// <exception cref="InvalidDataException">A folder is damaged, not supported, or the two do not fit.</exception>
@@ -35,7 +35,8 @@ public static class ModelConversion
                 HuggingFaceFiles.SetChatTemplate(temporary, TokenizerSettings.Read(adapter).ChatTemplate?.Source);
             WriteCard(model, merge ? adapter : null, config, temporary);
             JudgeCard.Copy(merge ? adapter ?? model : model, temporary);
-            ShardedSafeTensors.Write(temporary, AdapterDeltas.Sources(weights, config, merge ? lora : null), bf16, maxShardBytes);
+            var tensors = UnusedTensors.Around(AdapterDeltas.Sources(weights, config, merge ? lora : null), weights, config);
+            ShardedSafeTensors.Write(temporary, tensors, bf16, maxShardBytes);
             if (lora is not null && !merge)
             {
                 var folder = Directory.CreateDirectory(Path.Combine(temporary, "adapter")).FullName;

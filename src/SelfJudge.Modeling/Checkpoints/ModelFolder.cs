@@ -121,9 +121,7 @@ public static class ModelFolder
         var tensors = GgufIn(folder) is { } file ? GgufCheckpoint.Open(file, config) : SafeTensorsCheckpoint.OfModel(folder);
         try
         {
-            // Older checkpoints hold the rotary frequencies, which follow from the configuration; tied ones may hold the embedding twice.
-            tensors.Check(ParameterLayout.Of(config), extra =>
-                extra.EndsWith("rotary_emb.inv_freq", StringComparison.Ordinal) || config.TieWordEmbeddings && extra == TensorNames.Head);
+            tensors.Check(ParameterLayout.Of(config), extra => UnusedTensors.Include(config, extra));
             return tensors;
         }
         catch
@@ -241,14 +239,22 @@ public static class ModelFolder
         string origin = "", string? chatTemplate = null) =>
         AtomicFolder.Write(folder, temporary =>
         {
+            // Towers come from the source, so without it the text part is written as a model of its own. So is a reward model.
+            config = config with { IsTextPart = config is { IsTextPart: true, ScalarHead: false } && IsSourceOf(config, tokenizer.Folder) };
             WrittenConfigs.Write(temporary, config, tokenizer.Folder, "float32");
-            SafeTensors.Write(Path.Combine(temporary, WeightsFile), weights);
+            using var source = config.IsTextPart ? SafeTensorsCheckpoint.OfModel(tokenizer.Folder!) : null;
+            var own = weights.Select(TensorSource.Of);
+            SafeTensors.Write(Path.Combine(temporary, WeightsFile), source is null ? [.. own] : UnusedTensors.Around(own, source, config),
+                bf16: false);
             tokenizer.Save(temporary);
             HuggingFaceFiles.Complete(temporary, config);
             HuggingFaceFiles.SetChatTemplate(temporary, chatTemplate);
             FolderSeal.Write(temporary);
             HuggingFaceFiles.AddCard(temporary, config, origin, tokenizer.Folder);
         });
+
+    private static bool IsSourceOf(DecoderConfig config, string? folder) =>
+        folder is not null && SafeTensorsCheckpoint.IsIn(folder) && WrittenConfigs.AreKept(folder, config);
 
     private static JinjaTemplate Bound(JinjaTemplate jinja, TokenizerSettings settings, TextTokenizer tokenizer, DateTimeOffset now)
     {

@@ -9,7 +9,7 @@ namespace SelfJudge.Modeling.Checkpoints;
 internal static class RopeKeys
 {
     private const string LongRope = "longrope", Yarn = "yarn", Original = "original_max_position_embeddings", Theta = "rope_theta",
-        LocalTheta = "rope_local_base_freq";
+        Proportional = "proportional", LocalTheta = "rope_local_base_freq";
 
     public static DecoderConfig Read(JsonObject json, DecoderConfig config)
     {
@@ -48,6 +48,12 @@ internal static class RopeKeys
         {
             null => null,
             { Type: "linear" } scaling => new JsonObject { ["rope_type"] = "linear", ["factor"] = scaling.Factor },
+            { Type: Proportional } scaling => new JsonObject
+            {
+                ["rope_type"] = Proportional,
+                ["factor"] = Fraction(scaling.Factor),
+                [FactorKeys.RotaryShare] = Fraction(scaling.Share),
+            },
             { Type: Yarn } scaling => new JsonObject
             {
                 ["rope_type"] = Yarn,
@@ -127,21 +133,24 @@ internal static class RopeKeys
             "llama3" => ["factor", "low_freq_factor", "high_freq_factor"],
             // Phi's configurations mean LongRoPE by that name.
             Yarn when !family.HasLongRope => ["factor", "attention_factor", "beta_fast", "beta_slow"],
+            Proportional when config.Sharing is not null => ["factor"],
             LongRope when family.HasLongRope => ["short_factor", "long_factor"],
             _ => throw new InvalidDataException($"rope scaling of type {type} is not supported; supported are linear, llama3 and yarn"),
         };
-        if (!family.Factors.ContainsKey(FactorKeys.RotaryShare))
+        if (!family.Factors.ContainsKey(FactorKeys.RotaryShare) && type != Proportional)
             CheckFactor(rope, FactorKeys.RotaryShare, 1);
         if (rope.FirstOrDefault(p => p.Value is not null && !own.Contains(p.Key)
             && p.Key is not ("rope_type" or "type" or "rope_theta" or "partial_rotary_factor" or "original_max_position_embeddings"))
             is { Key: { } unknown })
             throw new InvalidDataException($"{unknown} of the rope scaling is not supported where its type is {type}");
+        double Optional(string key, double usual) => rope[key] is null ? usual : Factor(key);
         switch (type)
         {
+            case Proportional:
+                return new RopeScaling(type, Optional("factor", 1)) { Share = Math.Min(1, Optional(FactorKeys.RotaryShare, 1)) };
             case "linear":
                 return new RopeScaling(type, Factor("factor"));
             case Yarn:
-                double Optional(string key, double usual) => rope[key] is null ? usual : Factor(key);
                 return new RopeScaling(type, Factor("factor"))
                 {
                     OriginalMaxPositionEmbeddings = Dimension(rope, Original, usual: config.MaxPositionEmbeddings),

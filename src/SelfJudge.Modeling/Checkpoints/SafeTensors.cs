@@ -121,8 +121,7 @@ public static class SafeTensors
     /// <summary>Writes float32 tensors, as
     /// <see cref="Write(string, IReadOnlyList{TensorSource}, bool, IReadOnlyDictionary{string, string}?)"/>.</summary>
     public static void Write(string path, IReadOnlyList<NamedArray> tensors, IReadOnlyDictionary<string, string>? metadata = null) =>
-        Write(path, [.. tensors.Select(t => new TensorSource(t.Name, t.Shape, (first, target) =>
-            t.Values.AsSpan((int)first, target.Length).CopyTo(target)))], bf16: false, metadata);
+        Write(path, [.. tensors.Select(TensorSource.Of)], bf16: false, metadata);
 
     /// <summary>
     /// Writes tensors, a block at a time. The file is complete when the call returns; to rename it into place and to have
@@ -195,6 +194,9 @@ public sealed record TensorSource(string Name, long[] Shape, TensorBlock Read)
     private const int BlockElements = 1 << 20;
 
     public long Elements => Shape.Aggregate(1L, (a, b) => a * b);
+
+    internal static TensorSource Of(NamedArray array) =>
+        new(array.Name, array.Shape, (first, target) => array.Values.AsSpan((int)first, target.Length).CopyTo(target));
 
     /// <summary>Its elements in blocks of whole rows. Each block overwrites the one before.</summary>
     internal IEnumerable<ReadOnlyMemory<float>> Blocks()

@@ -15,7 +15,6 @@ internal static partial class SafeTensorsCheckpoint
     [
         (".scales", "MLX"),
         (".weight_scale", "compressed-tensors or FP8"),
-        (".weight_scale_inv", "FP8"),
         (".weight_packed", "compressed-tensors"),
     ];
 
@@ -80,7 +79,7 @@ internal static partial class SafeTensorsCheckpoint
                         + QuantizationKeys.Unsupported);
                 else if (!tensors.TryAdd(name, tensor.AsFloats()))
                     throw new InvalidDataException($"{tensor.File.Path}: tensor {name} is there both quantized and not");
-            return new CheckpointTensors(origin, tensors, files);
+            return new CheckpointTensors(origin, WithTextNames(tensors), files);
         }
         catch
         {
@@ -100,6 +99,19 @@ internal static partial class SafeTensorsCheckpoint
             var plain = Wrappers().Replace(tensor.Entry.Name, "");
             stored[stored.ContainsKey(plain) || tensor.File.Tensors.ContainsKey(plain) ? tensor.Entry.Name : plain] = tensor;
         }
+    }
+
+    // Of two that would have one name, the second keeps its own, and is then refused as unknown.
+    private static Dictionary<string, StoredTensor> WithTextNames(Dictionary<string, StoredTensor> stored)
+    {
+        var tensors = new Dictionary<string, StoredTensor>(StringComparer.Ordinal);
+        foreach (var (name, tensor) in stored)
+        {
+            var own = Multimodal.TextName(name);
+            if (stored.ContainsKey(own) || !tensors.TryAdd(own, tensor with { StoredName = name }))
+                tensors.Add(name, tensor);
+        }
+        return tensors;
     }
 
     // What torch.compile, DistributedDataParallel, FSDP and PEFT's named adapters add to the names of a state dict.

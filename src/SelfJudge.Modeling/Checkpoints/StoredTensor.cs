@@ -13,6 +13,9 @@ internal sealed record StoredTensor(string File, long[] Shape, TensorBlock Read)
 
     public QuantizedRows? Quantized { get; }
 
+    /// <summary>Its name in the file, where it is known by another here.</summary>
+    public string? StoredName { get; init; }
+
     /// <summary>Why its elements cannot be read, to follow its name in a message; null where they can.</summary>
     public string? Problem { get; init; }
 

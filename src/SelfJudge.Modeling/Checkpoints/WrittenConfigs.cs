@@ -24,6 +24,10 @@ internal static class WrittenConfigs
         var model = own ?? ModelConfigFile.Render(config);
         foreach (var key in TypeKeys.Where(model.ContainsKey).DefaultIfEmpty("torch_dtype").ToList())
             model[key] = dtype;
+        // transformers would load each part in the type that it names.
+        foreach (var part in model.Select(key => key.Value).OfType<JsonObject>())
+            foreach (var key in TypeKeys.Where(part.ContainsKey))
+                part[key] = dtype;
         var usual = ModelConfigFile.RenderGeneration(config);
         var generation = (own is null ? null : Read(source, Generation)) ?? usual;
         // transformers stops only at the tokens of this file.
@@ -31,7 +35,13 @@ internal static class WrittenConfigs
             generation[Ends] = usual[Ends]!.DeepClone();
         File.WriteAllText(Path.Combine(folder, Config), model.ToJsonString(Indented));
         File.WriteAllText(Path.Combine(folder, Generation), generation.ToJsonString(Indented));
+        if (config.IsTextPart && source is not null)
+            foreach (var file in Multimodal.Files.Where(name => File.Exists(Path.Combine(source, name))))
+                File.Copy(Path.Combine(source, file), Path.Combine(folder, file));
     }
+
+    /// <summary>Whether a folder's configuration is the one that would be written for a model.</summary>
+    public static bool AreKept(string source, DecoderConfig config) => Changed(Read(source, Config), config) is not null;
 
     private static JsonObject? Read(string? folder, string name) =>
         folder is not null && Path.Combine(folder, name) is var path && File.Exists(path) ? JsonFile.Read(path, json => json) : null;
@@ -47,17 +57,20 @@ internal static class WrittenConfigs
             TieWordEmbeddings = config.TieWordEmbeddings,
             EosTokenIds = config.EosTokenIds,
         };
-        if (!JsonNode.DeepEquals(ModelConfigFile.Render(same), ModelConfigFile.Render(config)))
+        if (before.IsTextPart != config.IsTextPart
+            || !JsonNode.DeepEquals(ModelConfigFile.Render(same), ModelConfigFile.Render(config)))
             return null;
         json.Remove(QuantizationKeys.Key);
         // It names Python files that are not copied; transformers has every supported family built in.
         json.Remove("auto_map");
         if (before.TieWordEmbeddings != config.TieWordEmbeddings)
-            json["tie_word_embeddings"] = config.TieWordEmbeddings;
+            foreach (var part in new[] { json, json[Multimodal.TextKey] }.OfType<JsonObject>())
+                part[part.ContainsKey("tie_embedding") ? "tie_embedding" : "tie_word_embeddings"] = config.TieWordEmbeddings;
         if (before.ScalarHead != config.ScalarHead)
             foreach (var key in new[] { "architectures", "num_labels", "id2label", "label2id" })
                 json.Remove(key);
-        json["architectures"] ??= new JsonArray(ModelConfigFile.ClassOf(config));
+        if (!config.IsTextPart)
+            json["architectures"] ??= new JsonArray(ModelConfigFile.ClassOf(config));
         if (config.ScalarHead && !before.ScalarHead)
             json["num_labels"] = 1;
         return json;

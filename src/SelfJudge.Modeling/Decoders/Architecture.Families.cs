@@ -125,6 +125,7 @@ public sealed partial record Architecture
         ModelType = "phi3",
         ClassName = "Phi3",
         FusesProjections = true,
+        Names = new() { Mlp = new("gate_up_proj", "gate_up_proj", "down_proj") },
         HasLongRope = true,
         Window = WindowKeys.Always,
         DefaultPositions = 4096,
@@ -169,7 +170,98 @@ public sealed partial record Architecture
             .ToDictionary(key => key, _ => (double?)1),
     };
 
+    /// <summary>Granite 4 without Mamba layers and experts: a Granite 3 with a fused MLP under other names.</summary>
+    public static Architecture Granite4 { get; } = Granite with
+    {
+        ModelType = "granitemoehybrid",
+        ClassName = "GraniteMoeHybrid",
+        Names = new() { MlpPath = "shared_mlp", Mlp = new("input_linear", "input_linear", "output_linear") },
+    };
+
+    /// <summary>OLMo 3: an OLMo 2 with a window in three layers of four. Only the others have their rotation scaled.</summary>
+    public static Architecture Olmo3 { get; } = Olmo2 with
+    {
+        ModelType = "olmo3",
+        ClassName = "Olmo3",
+        Window = WindowKeys.Patterned,
+        DefaultWindowPattern = 4,
+        DefaultWindow = 4096,
+        DefaultRopeTheta = 5e5,
+        DefaultLocalRopeTheta = 5e5,
+    };
+
+    /// <summary>Ministral 3: a Mistral with YaRN, whose queries grow beyond the original positions.</summary>
+    public static Architecture Ministral3 { get; } = Mistral with
+    {
+        ModelType = "ministral3",
+        ClassName = "Ministral3",
+        KindredClasses = [],
+        DefaultPositions = 262_144,
+        DefaultWindow = null,
+        DefaultHeadDim = 128,
+        DefaultEps = 1e-5f,
+        Factors = new Dictionary<string, double?> { [FactorKeys.QueryGrowth] = null },
+        Unsupported = ["layer_types"],
+    };
+
+    /// <summary>LFM2 and LFM2.5: most layers have a short convolution in the place of attention.</summary>
+    public static Architecture Lfm2 { get; } = new()
+    {
+        ModelType = "lfm2",
+        ClassName = "Lfm2",
+        Recurrence = RecurrenceKind.ShortConvolution,
+        NormsQueriesAndKeys = true,
+        Norms = new("operator_norm", null, "ffn_norm", null),
+        Names = new()
+        {
+            Output = "out_proj",
+            QueryNorm = "q_layernorm",
+            KeyNorm = "k_layernorm",
+            MlpPath = "feed_forward",
+            Mlp = new("w1", "w3", "w2"),
+            FinalNorm = "embedding_norm",
+        },
+        DefaultPositions = 128_000,
+        DefaultKeyValueHeads = 8,
+        DefaultEps = 1e-5f,
+        DefaultRopeTheta = 1e6,
+        IsTiedByDefault = true,
+        Unsupported = ["conv_bias"],
+    };
+
+    /// <summary>Qwen3.5 without experts: Gated DeltaNet in three layers of four, and gated attention in the others.</summary>
+    public static Architecture Qwen35 { get; } = Qwen3 with
+    {
+        ModelType = "qwen3_5_text",
+        ClassName = "Qwen3_5",
+        KindredClasses = ["Qwen3_5Text"],
+        Attention = AttentionKind.Gated,
+        Recurrence = RecurrenceKind.GatedDeltaNet,
+        NormsAddOne = true,
+        Window = WindowKeys.None,
+        DefaultKeyValueHeads = 4,
+        DefaultHeadDim = 256,
+        Factors = new Dictionary<string, double?> { [FactorKeys.RotaryShare] = 0.25 },
+    };
+
+    /// <summary>Gemma 4 without experts: embeddings for each layer, shared keys and values, and two sizes of heads.</summary>
+    public static Architecture Gemma4 { get; } = Gemma3 with
+    {
+        ModelType = "gemma4_text",
+        ClassName = "Gemma4",
+        KindredClasses = ["Gemma4Text"],
+        Attention = AttentionKind.SharedKeys,
+        NormsAddOne = false,
+        ScalesLayers = true,
+        DefaultWindow = 512,
+        Factors = new Dictionary<string, double?> { [FactorKeys.LogitCap] = null },
+        Unsupported = ["enable_moe_block"],
+    };
+
     /// <summary>Every family that is read.</summary>
     public static IReadOnlyList<Architecture> All { get; } =
-        [Llama, Mistral, Qwen2, Qwen3, Qwen3Moe, Mixtral, Gemma2, Gemma3, Phi3, Olmo2, SmolLm3, Granite];
+    [
+        Llama, Mistral, Qwen2, Qwen3, Qwen3Moe, Mixtral, Gemma2, Gemma3, Phi3, Olmo2, SmolLm3, Granite,
+        Granite4, Olmo3, Ministral3, Lfm2, Qwen35, Gemma4,
+    ];
 }

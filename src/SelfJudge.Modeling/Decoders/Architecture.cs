@@ -75,7 +75,18 @@ public sealed partial record Architecture
 
     public Activation Activation { get; init; }
 
-    /// <summary>Whether checkpoints have <c>qkv_proj</c> and <c>gate_up_proj</c> in place of their parts.</summary>
+    /// <summary>What its checkpoints call the parts that all families have.</summary>
+    public ModuleNames Names { get; init; } = ModuleNames.Usual;
+
+    public AttentionKind Attention { get; init; }
+
+    /// <summary>What stands in the place of attention in some of its layers.</summary>
+    public RecurrenceKind Recurrence { get; init; }
+
+    /// <summary>Whether each layer multiplies its output by a stored number.</summary>
+    public bool ScalesLayers { get; init; }
+
+    /// <summary>Whether checkpoints have <c>qkv_proj</c> in place of its parts.</summary>
     public bool FusesProjections { get; init; }
 
     /// <summary>Null for a family without mixtures of experts.</summary>

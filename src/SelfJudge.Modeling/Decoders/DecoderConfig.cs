@@ -30,6 +30,18 @@ public sealed record DecoderConfig
     /// <summary>Null for a model without mixtures of experts.</summary>
     public ExpertsConfig? Experts { get; init; }
 
+    /// <summary>Null for a model that has attention in every layer.</summary>
+    public RecurrentConfig? Recurrent { get; init; }
+
+    /// <summary>Null for a model all of whose layers have heads of one size, and their own keys and values.</summary>
+    public KeySharing? Sharing { get; init; }
+
+    /// <summary>The size of the embedding that a token has for each layer; 0 where it has none.</summary>
+    public int LayerEmbeddingSize { get; init; }
+
+    /// <summary>Whether it is the text part of a checkpoint that also reads pictures or sound.</summary>
+    public bool IsTextPart { get; init; }
+
     /// <summary>Its numbers by their <see cref="FactorKeys"/>. One that is not there changes nothing.</summary>
     public IReadOnlyDictionary<string, double> Factors { get; init; } = ReadOnlyDictionary<string, double>.Empty;
 
@@ -74,7 +86,17 @@ public sealed record DecoderConfig
 
     /// <summary>The heads of one layer, with its window.</summary>
     public HeadLayout HeadsOf(int layer) =>
-        Heads with { Window = SlidingLayers?[layer] == false ? null : SlidingWindow, ScoreCap = Cap(FactorKeys.ScoreCap) };
+        (SlidingLayers?[layer] == false ? GlobalHeads : Heads with { Window = SlidingWindow }) with { ScoreCap = Cap(FactorKeys.ScoreCap) };
+
+    /// <summary>The heads of the layers without a window.</summary>
+    internal HeadLayout GlobalHeads => Sharing is { } own ? new(NumAttentionHeads, own.GlobalKeyValueHeads, own.GlobalHeadDim) : Heads;
+
+    /// <summary>The layers that have keys and values.</summary>
+    internal IEnumerable<int> AttentionLayers => Enumerable.Range(0, NumHiddenLayers).Where(layer => Recurrent?.Layers[layer] != true);
+
+    /// <summary>The layer whose keys and values a layer attends to: itself, or the last of its kind that has any.</summary>
+    internal int KeySourceOf(int layer) => NumHiddenLayers - (Sharing?.Layers ?? 0) is var owners && layer < owners ? layer
+        : Enumerable.Range(0, owners).Last(source => SlidingLayers?[source] == SlidingLayers?[layer]);
 
     /// <summary>The elements at the beginning of a head that are rotated.</summary>
     internal int RotaryDim => (int)(HeadDim * Factor(FactorKeys.RotaryShare));
@@ -84,7 +106,8 @@ public sealed record DecoderConfig
     internal float ResidualScale => (float)Factor(FactorKeys.Residual);
 
     /// <summary>The factor on queries that turns the kernels' scale of scores, 1/√(head dim), into this model's.</summary>
-    internal float QueryScale => (float)(Factors.TryGetValue(FactorKeys.Attention, out var scale) ? scale * Math.Sqrt(HeadDim)
+    internal float QueryScaleOf(int layer) => (float)(Sharing is not null ? Math.Sqrt(HeadsOf(layer).HeadDim)
+        : Factors.TryGetValue(FactorKeys.Attention, out var scale) ? scale * Math.Sqrt(HeadDim)
         : Math.Sqrt(HeadDim / Factors.GetValueOrDefault(FactorKeys.QueryScalar, HeadDim)));
 
     internal float LogitScale => (float)(1 / Factor(FactorKeys.LogitDivisor));
@@ -97,7 +120,7 @@ public sealed record DecoderConfig
 }
 
 /// <summary>How rotary frequencies are stretched for contexts longer than the model was trained on.</summary>
-/// <param name="Type"><c>linear</c>, <c>llama3</c>, <c>yarn</c> or <c>longrope</c>.</param>
+/// <param name="Type"><c>linear</c>, <c>llama3</c>, <c>yarn</c>, <c>longrope</c> or <c>proportional</c>.</param>
 public sealed record RopeScaling(string Type, double Factor, double LowFreqFactor = 1, double HighFreqFactor = 4,
     int OriginalMaxPositionEmbeddings = 8192)
 {
@@ -112,6 +135,9 @@ public sealed record RopeScaling(string Type, double Factor, double LowFreqFacto
 
     /// <summary>It divides one that turns less often than this by the whole factor.</summary>
     public double BetaSlow { get; init; } = 1;
+
+    /// <summary>The type <c>proportional</c> keeps this share of the frequencies, the highest ones. The others become 0.</summary>
+    public double Share { get; init; } = 1;
 
     /// <summary>The factor on what is rotated.</summary>
     public double Magnitude { get; init; } = 1;

@@ -54,7 +54,7 @@ public sealed class DecoderModel(DecoderWeights weights, LoraAdapter? adapter, I
     /// <paramref name="rows"/>, those of these rows as in <see cref="HiddenOf"/>.
     /// </summary>
     public Tensor Hidden(PackedBatch batch, KvCache cache, int[] slots, int[]? rows = null) =>
-        Hidden(batch, Cached(batch, cache, slots), null, rows);
+        Hidden(batch, Cached(batch, cache, slots), null, rows, Config.Recurrent is null ? null : Array.ConvertAll(slots, cache.StateOf));
 
     /// <summary>The same for whole prompts, whose keys and values go to the slots of a <see cref="SlotCache"/>.</summary>
     internal Tensor Hidden(PackedBatch batch, SlotCache cache, int[] slots, int[]? rows)
@@ -82,17 +82,25 @@ public sealed class DecoderModel(DecoderWeights weights, LoraAdapter? adapter, I
     public void Backward(Tape tape, Tensor dHidden, DecoderWeights? @base, LoraAdapter? adapterGradient)
     {
         using var tensors = new PassTensors();
-        var pass = PassOf(tape.Batch, Packed(tape.Batch), tensors) with { Gradient = @base, AdapterGradient = adapterGradient };
+        var pass = PassOf(tape.Batch, Packed(tape.Batch), tensors) with
+        {
+            Gradient = @base,
+            AdapterGradient = adapterGradient,
+            Side = tape.Side,
+            SideGradient = tape.Side?.ZerosLike(),
+        };
         var dX = Ops.ZerosLike(tape.Last!);
-        pass.NormBackward(TensorNames.FinalNorm, Ops.To(dHidden, dX.dtype), tape.Last!, dX);
+        pass.NormBackward(TensorNames.FinalNorm(Config), Ops.To(dHidden, dX.dtype), tape.Last!, dX);
         for (var i = Weights.Layers.Count - 1; i >= 0; i--)
         {
             using var scope = Ops.Scope();
             var layer = Weights.Layers[i];
             layer.Backward(pass, tape.Checkpointing ? layer.Recompute(pass, tape.Inputs[i]) : tape.Layers[i], dX);
         }
-        if (@base is not null)
-            Kernels.EmbedBackward(tape.Batch.Tokens, Scaled(dX, Config.EmbeddingScale), @base.Embedding);
+        if (@base is null)
+            return;
+        LayerEmbeddings.Backward(pass, tape.Checkpointing ? tape.Inputs[0] : tape.Layers[0].Input, dX);
+        Kernels.EmbedBackward(tape.Batch.Tokens, Scaled(dX, Config.EmbeddingScale), @base.Embedding);
     }
 
     /// <summary>Logits [rows, vocab] of hidden states [rows, D].</summary>
@@ -145,15 +153,17 @@ public sealed class DecoderModel(DecoderWeights weights, LoraAdapter? adapter, I
     }
 
     private LayerPass PassOf(PackedBatch batch, Attend attend, PassTensors tensors) =>
-        new(Weights, Adapter, Kernels.ForPass(tensors), layer => _rotary[layer], batch, attend);
+        new(Weights, Adapter, Kernels.ForPass(tensors), layer => _rotary[layer], batch, attend, tensors);
 
-    private Tensor Hidden(PackedBatch batch, Attend attend, Tape? tape, int[]? rows)
+    private Tensor Hidden(PackedBatch batch, Attend attend, Tape? tape, int[]? rows, RecurrentState[]? states = null)
     {
         if (batch.Positions.Length > 0 && batch.Positions.Max() is var last && last >= _positions)
             throw new ArgumentException($"a sequence of {last + 1} tokens is longer than the {_positions} positions of the model");
         using var tensors = new PassTensors();
-        var pass = PassOf(batch, attend, tensors);
-        var x = Scaled(Embed(batch.Tokens), Config.EmbeddingScale);
+        var pass = PassOf(batch, attend, tensors) with { States = states };
+        var x = Scaled(pass.Embed(Weights.EmbeddingMatrix), Config.EmbeddingScale);
+        pass = pass with { Side = SideStreams.Of(pass, x) };
+        tape?.Side = pass.Side;
         foreach (var layer in Weights.Layers)
         {
             var entered = x;
@@ -165,7 +175,7 @@ public sealed class DecoderModel(DecoderWeights weights, LoraAdapter? adapter, I
         }
         if (tape is not null)
             tape.Last = x;
-        return Ops.To(pass.Norm(TensorNames.FinalNorm, x), ScalarType.Float32);
+        return Ops.To(pass.Norm(TensorNames.FinalNorm(Config), x), ScalarType.Float32);
     }
 
     private static Tensor Through(Layer layer, LayerPass pass, Tensor x, Tape? tape)
@@ -219,15 +229,5 @@ public sealed class DecoderModel(DecoderWeights weights, LoraAdapter? adapter, I
         int[][] blocks = [.. slots.Select((slot, i) => cache.Extend(slot, batch.Offsets[i + 1] - batch.Offsets[i]))];
         return (kernels, layer, heads, qkv, rows) =>
             (LayerPass.RowsOf(kernels.AttendCached(qkv, heads, batch.Offsets, blocks, lengths, cache.Layer(layer)), rows), null);
-    }
-
-    private Tensor Embed(int[] tokens)
-    {
-        if (Weights.EmbeddingMatrix.Quantized is { } table)
-            return table.Embed(tokens);
-        if (!Weights.IsNarrow)
-            return Kernels.Embed(Weights.Embedding, tokens);
-        IndexCheck.Rows(tokens, Config.VocabSize, "token");
-        return Ops.To(Ops.Rows(Weights.Embedding, Ops.FromArray(tokens, Weights.Embedding.device)), Kernels.ActivationType(Weights.Type));
     }
 }

@@ -10,7 +10,7 @@ namespace SelfJudge.Modeling.Decoders;
 public sealed class DecoderWeights : IDisposable
 {
     private readonly Dictionary<string, (WeightMatrix Matrix, Tensor? Bias)> _linears;
-    private readonly Dictionary<string, Tensor> _norms;
+    private readonly Dictionary<string, Tensor> _others;
 
     public DecoderWeights(DecoderConfig config, Device device, ScalarType type = ScalarType.Float32)
         : this(config, device, type, [])
@@ -31,7 +31,8 @@ public sealed class DecoderWeights : IDisposable
         _linears = Layers.SelectMany(layer => layer.Linears).ToDictionary(linear => linear.Name, linear => (
             Matrix(linear.MatrixNames, linear.Outputs),
             linear.HasBias ? buffer.View(TensorNames.Bias(linear.Layer, linear.Parts[0]), linear.Outputs) : null));
-        _norms = buffer.Layout.Parameters.Where(p => p.Role == ParameterRole.Norm).ToDictionary(p => p.Name, p => buffer.View(p.Name));
+        _others = buffer.Layout.Parameters.Where(p => p.Role is ParameterRole.Norm or ParameterRole.Bias or ParameterRole.Filter)
+            .Select(p => p.Name).Union(LayerEmbeddings.Parameters(config).Select(p => p.Name)).ToDictionary(name => name, buffer.View);
         Score = config.ScalarHead ? buffer.View(TensorNames.Score) : null;
         Head = config.TieWordEmbeddings ? EmbeddingMatrix : Matrix([TensorNames.Head], config.VocabSize);
     }
@@ -51,7 +52,7 @@ public sealed class DecoderWeights : IDisposable
     public Tensor Embedding => EmbeddingMatrix.Weight;
 
     /// <summary>The norm after the last layer: [hidden].</summary>
-    public Tensor Norm => _norms[TensorNames.FinalNorm];
+    public Tensor Norm => _others[TensorNames.FinalNorm(Config)];
 
     /// <summary>The scalar head [1, hidden], where the model has one.</summary>
     public Tensor? Score { get; }
@@ -77,11 +78,12 @@ public sealed class DecoderWeights : IDisposable
                 matrix.EightBits = new QuantizedWeights([copy]);
     }
 
-    internal Tensor NormOf(string name) => _norms[name];
+    /// <summary>A parameter that is no matrix of a layer's products, by its name.</summary>
+    internal Tensor this[string name] => _others[name];
 
     /// <summary>What a norm multiplies activations of a type by. 1 + w stays float32: rounding it would lose most of w.</summary>
     internal Tensor NormFactors(string name, ScalarType activations) =>
-        Config.Architecture.NormsAddOne ? Ops.Affine(Ops.To(_norms[name], ScalarType.Float32), 1, 1) : Ops.To(_norms[name], activations);
+        Config.Architecture.NormsAddOne ? Ops.Affine(Ops.To(this[name], ScalarType.Float32), 1, 1) : Ops.To(this[name], activations);
 
     /// <summary>A model of random weights: matrices normal with <see cref="DecoderConfig.InitializerRange"/>, those that write to the
     /// residual stream divided by sqrt(2·layers), norms 1, biases 0. The same seed gives the same weights everywhere.</summary>
@@ -139,6 +141,10 @@ public sealed class DecoderWeights : IDisposable
 
     public void Dispose() => Buffer.Dispose();
 
-    private Tensor Whole => !IsQuantized ? Buffer.Flat
-        : throw new ArgumentException("quantized weights cannot be trained themselves: train an adapter on them");
+    // A checkpoint holds each parameter in one array.
+    private Tensor Whole =>
+        IsQuantized ? throw new ArgumentException("quantized weights cannot be trained themselves: train an adapter on them")
+        : Buffer.Layout.Parameters.FirstOrDefault(p => p.Size > Array.MaxLength) is { } large
+            ? throw new ArgumentException($"{large.Name} has {large.Size} elements, more than a checkpoint can hold: train an adapter")
+        : Buffer.Flat;
 }

@@ -1,3 +1,5 @@
+using SelfJudge.Modeling.Kernels;
+
 namespace SelfJudge.Modeling.Decoders;
 
 /// <summary>What gates a gated MLP.</summary>
@@ -19,7 +21,44 @@ public sealed record LayerNorms(string? BeforeAttention, string? AfterAttention,
     public static LayerNorms Around { get; } = After with { BeforeAttention = "input_layernorm", BeforeMlp = "pre_feedforward_layernorm" };
 }
 
-/// <summary>What checkpoints call the projections of a gated MLP.</summary>
+/// <summary>How a family's attention differs from Llama's.</summary>
+public enum AttentionKind
+{
+    Plain,
+
+    /// <summary>The queries' projection also gives a gate on each head's output (Qiu et al. 2025).</summary>
+    Gated,
+
+    /// <summary>Values are normed, scores are not scaled, and the last layers may use the keys and values of earlier ones.</summary>
+    SharedKeys,
+}
+
+/// <summary>A block that keeps a state of a fixed size instead of keys and values.</summary>
+public enum RecurrenceKind
+{
+    None,
+
+    /// <summary>A gated convolution over the last few tokens.</summary>
+    ShortConvolution,
+
+    /// <summary>Linear attention by the gated delta rule (Yang et al. 2025).</summary>
+    GatedDeltaNet,
+}
+
+/// <summary>What checkpoints call the modules that every family has.</summary>
+public sealed record ModuleNames
+{
+    public static ModuleNames Usual { get; } = new();
+
+    public string Output { get; init; } = "o_proj";
+    public string QueryNorm { get; init; } = "q_norm";
+    public string KeyNorm { get; init; } = "k_norm";
+    public string MlpPath { get; init; } = "mlp";
+    public MlpNames Mlp { get; init; } = MlpNames.Usual;
+    public string FinalNorm { get; init; } = "norm";
+}
+
+/// <summary>What checkpoints call the projections of a gated MLP. A gate and an up projection of one name are stored fused.</summary>
 public sealed record MlpNames(string Gate, string Up, string Down)
 {
     public static MlpNames Usual { get; } = new("gate_proj", "up_proj", "down_proj");
@@ -40,10 +79,24 @@ public sealed record ExpertStyle(string Path, MlpNames Names, string CountKey, i
 /// <param name="DenseLayers">The layers that have a plain MLP instead.</param>
 public sealed record ExpertsConfig(int Count, int PerToken, int IntermediateSize, bool NormalizesWeights, IReadOnlyList<int> DenseLayers);
 
+/// <summary>The recurrent blocks of one model.</summary>
+/// <param name="Layers">Per layer whether it has one in the place of attention.</param>
+/// <param name="Taps">How many tokens its convolution reads.</param>
+/// <param name="Heads">Those of a Gated DeltaNet; null for a convolution alone.</param>
+public sealed record RecurrentConfig(IReadOnlyList<bool> Layers, int Taps, DeltaHeads? Heads);
+
+/// <summary>What a model with <see cref="AttentionKind.SharedKeys"/> has besides.</summary>
+/// <param name="GlobalHeadDim">The size of a head in layers without a window.</param>
+/// <param name="GlobalKeyValueHeads">Their key and value heads.</param>
+/// <param name="GlobalKeysAreValues">Whether one projection gives both their keys and their values.</param>
+/// <param name="Layers">So many of the last layers have no keys and values of their own.</param>
+/// <param name="DoublesMlp">Whether those have an MLP of twice the size.</param>
+public sealed record KeySharing(int GlobalHeadDim, int GlobalKeyValueHeads, bool GlobalKeysAreValues, int Layers, bool DoublesMlp);
+
 /// <summary>Keys of a configuration whose numbers scale or cap something, for <see cref="Architecture.Factors"/>.</summary>
 public static class FactorKeys
 {
     public const string Embedding = "embedding_multiplier", Residual = "residual_multiplier", Attention = "attention_multiplier",
         LogitDivisor = "logits_scaling", QueryScalar = "query_pre_attn_scalar", ScoreCap = "attn_logit_softcapping",
-        LogitCap = "final_logit_softcapping", RotaryShare = "partial_rotary_factor";
+        LogitCap = "final_logit_softcapping", RotaryShare = "partial_rotary_factor", QueryGrowth = "llama_4_scaling_beta";
 }

@@ -9,6 +9,7 @@ namespace SelfJudge.Modeling.Decoders;
 /// <summary>
 /// Keys and values of sequences that are being generated, in blocks (PagedAttention, Kwon et al. 2023). Each sequence has a slot, which
 /// takes blocks as it grows and returns them when it ends. Samples of one prompt share the blocks that the prompt fills.
+/// Where a model has recurrent blocks, each slot also has their state.
 /// </summary>
 public sealed class KvCache(DecoderConfig config, Device device, IKernels kernels) : IDisposable
 {
@@ -19,6 +20,7 @@ public sealed class KvCache(DecoderConfig config, Device device, IKernels kernel
 
     private readonly CachedLayer?[] _layers = new CachedLayer?[config.NumHiddenLayers];
     private readonly List<(int[] Blocks, int Length)> _slots = [];
+    private readonly Dictionary<int, RecurrentState> _states = []; // by slot
     private readonly Stack<int> _freeSlots = [];
     private readonly List<int> _users = []; // by block
     private readonly PriorityQueue<int, int> _freeBlocks = new();
@@ -32,13 +34,16 @@ public sealed class KvCache(DecoderConfig config, Device device, IKernels kernel
     /// <summary>Whether it takes so much memory that it should not be kept while nothing is generated.</summary>
     public bool IsLarge => BytesOf(config, Blocks, BlockTokens) >= LargeBytes;
 
-    /// <summary>The bytes of sequences that hold so many tokens each: 2 · L · (key and value width) floats per token.</summary>
+    /// <summary>The bytes of sequences that hold so many tokens each: twice the key and value width of every layer.</summary>
     public static long BytesOf(DecoderConfig config, long slots, long capacity) =>
-        2L * sizeof(float) * config.NumHiddenLayers * config.Heads.KeyValueWidth * slots * capacity;
+        2L * sizeof(float) * config.AttentionLayers.Sum(layer => (long)config.HeadsOf(layer).KeyValueWidth) * slots * capacity;
 
-    /// <summary>The blocks that the samples of a prompt share, and those that each takes besides if it reaches its limit.</summary>
+    /// <summary>
+    /// The blocks that the samples of a prompt share, and those that each takes besides if it reaches its limit. A recurrent state counts
+    /// as the blocks that would take as much memory.
+    /// </summary>
     public static (int Shared, int Own) BlocksOf(DecoderConfig config, int prompt, int newTokens) => (prompt / BlockTokens,
-        BlocksFor((int)Math.Min(config.MaxPositionEmbeddings, (long)prompt + newTokens)) - prompt / BlockTokens);
+        BlocksFor((int)Math.Min(config.MaxPositionEmbeddings, (long)prompt + newTokens)) - prompt / BlockTokens + StateBlocks(config));
 
     public CachedLayer Layer(int index) => _layers[index]!;
 
@@ -63,6 +68,8 @@ public sealed class KvCache(DecoderConfig config, Device device, IKernels kernel
         foreach (var block in _slots[slot].Blocks)
             if (--_users[block] == 0)
                 _freeBlocks.Enqueue(block, block);
+        if (_states.Remove(slot, out var state))
+            state.Dispose();
         _slots[slot] = ([], 0);
         _freeSlots.Push(slot);
     }
@@ -78,19 +85,29 @@ public sealed class KvCache(DecoderConfig config, Device device, IKernels kernel
         {
             _slots[target] = (full, 0);
             Extend(target, length);
+            if (_states.TryGetValue(source, out var state))
+                StateOf(target).CopyFrom(state);
         }
         if (full.Length == blocks.Length)
             return;
         var copies = Array.ConvertAll(targets, target => _slots[target].Blocks[^1]);
-        foreach (var layer in _layers)
-            kernels.CopyBlock(layer!, blocks[^1], copies);
+        foreach (var layer in _layers.OfType<CachedLayer>())
+            kernels.CopyBlock(layer, blocks[^1], copies);
     }
 
     public void Dispose()
     {
         foreach (var layer in _layers)
             Free(layer);
+        foreach (var state in _states.Values)
+            state.Dispose();
     }
+
+    /// <summary>So many blocks would take the memory of one sequence's recurrent state.</summary>
+    internal static int StateBlocks(DecoderConfig config) =>
+        config.Recurrent is null ? 0 : (int)Math.Ceiling((double)RecurrentState.BytesOf(config) / BytesOf(config, 1, BlockTokens));
+
+    internal RecurrentState StateOf(int slot) => _states.TryGetValue(slot, out var state) ? state : _states[slot] = new RecurrentState();
 
     /// <summary>Makes a slot longer, and returns its blocks in order.</summary>
     internal int[] Extend(int slot, int tokens)
@@ -127,10 +144,9 @@ public sealed class KvCache(DecoderConfig config, Device device, IKernels kernel
     // Layer by layer, so that only one layer is ever there twice.
     private void Grow(int blocks)
     {
-        int heads = config.NumKeyValueHeads, dim = config.HeadDim;
-        for (var i = 0; i < _layers.Length; i++)
+        foreach (var i in config.AttentionLayers)
         {
-            var old = _layers[i];
+            var (old, heads, dim) = (_layers[i], config.HeadsOf(i).KeyValueHeads, config.HeadsOf(i).HeadDim);
             using (Ops.Scope())
             {
                 Tensor keys = Ops.Zeros(device, blocks, heads, dim, BlockTokens);

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using SelfJudge.Modeling.Kernels;
 using SelfJudge.Modeling.Tensors;
 using SelfJudge.Preferences.Randomness;
@@ -20,6 +21,10 @@ public sealed record LoraConfig(int Rank, float Alpha, IReadOnlyList<string> Tar
     /// <summary>The same for <see cref="Alpha"/>.</summary>
     public IReadOnlyDictionary<string, float>? AlphaPattern { get; init; }
 
+    /// <summary>Whether it stands on the text part of a multimodal model, under whose names it is written.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsOfTextPart { get; init; }
+
     /// <summary>Of the modules that no pattern means.</summary>
     public float Scale => ScaleBy(Rank, Alpha);
 
@@ -32,25 +37,30 @@ public sealed record LoraConfig(int Rank, float Alpha, IReadOnlyList<string> Tar
         ScaleBy(RankOf(layer, projection), ModulePattern.Find(AlphaPattern, projection.NameIn(layer), Alpha));
 
     /// <summary>
-    /// The adapter that a recipe's targets mean for a model. A projection that the family fuses stands for the fused one, and a model with
-    /// experts is adapted in attention only.
+    /// The adapter that a recipe's targets mean for a model. All seven mean every projection. Otherwise each stands for the family's
+    /// projection in its place, fused or not, and a model with experts is adapted in attention only.
     /// </summary>
     public LoraConfig For(DecoderConfig model)
     {
-        if (model.Architecture.FusesProjections)
-            return this with
-            {
-                TargetModules = [.. TargetModules.Select(target => target switch
-                {
-                    "q_proj" or "k_proj" or "v_proj" => "qkv_proj",
-                    "gate_proj" or "up_proj" => "gate_up_proj",
-                    _ => target,
-                }).Distinct()],
-            };
+        List<string> known = [.. Projection.All(model).Select(projection => projection.Module)];
+        List<string> named = [.. TargetModules.Select(target => NameIn(model.Architecture, target)).Distinct()];
+        if (!Projection.Modules.Except(TargetModules).Any())
+            named = [.. named.Where(name => known.Contains(name) || !Projection.Modules.Contains(name)).Union(known)];
         // If nothing would be left, the targets stay, and the layout says what is wrong with them.
-        return model.Experts is not null && TargetModules.Except(["gate_proj", "up_proj", "down_proj"]).ToList() is [_, ..] attention
-            ? this with { TargetModules = attention } : this;
+        else if (model.Experts is not null && named.Except(["gate_proj", "up_proj", "down_proj"]).ToList() is [_, ..] attention)
+            named = attention;
+        return this with { TargetModules = named.SequenceEqual(TargetModules) ? TargetModules : named, IsOfTextPart = model.IsTextPart };
     }
+
+    private static string NameIn(Architecture family, string target) => target switch
+    {
+        "q_proj" or "k_proj" or "v_proj" when family.FusesProjections => "qkv_proj",
+        "o_proj" => family.Names.Output,
+        "gate_proj" => family.Names.Mlp.Gate,
+        "up_proj" => family.Names.Mlp.Up,
+        "down_proj" => family.Names.Mlp.Down,
+        _ => target,
+    };
 
     private float ScaleBy(int rank, float alpha) => alpha / (RankStabilized ? MathF.Sqrt(rank) : rank);
 }

@@ -1,3 +1,5 @@
+using SelfJudge.Modeling.Kernels;
+
 namespace SelfJudge.Modeling.Decoders;
 
 /// <summary>Token sequences laid end to end without padding.</summary>
@@ -29,6 +31,9 @@ public sealed class PackedBatch
     public PackedPrefixes? Prefixes { get; }
 
     public int Sequences => Offsets.Length - 1;
+
+    /// <summary>The rows of each sequence in order, with those that it shares.</summary>
+    internal Chain[] Chains => field ??= Chain.All(Offsets, Shared);
 
     /// <summary>Packs whole sequences, or the continuations of sequences of which <paramref name="held"/>[i] tokens are already
     /// cached.</summary>

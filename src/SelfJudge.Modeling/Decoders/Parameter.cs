@@ -29,6 +29,9 @@ public enum ParameterRole
 
     /// <summary>An adapter's B, whose product is added to the projection's.</summary>
     AdapterUp,
+
+    /// <summary>The weights of a convolution, [channels, 1, taps].</summary>
+    Filter,
 }
 
 /// <summary>One named parameter and where it lies in a flat buffer.</summary>

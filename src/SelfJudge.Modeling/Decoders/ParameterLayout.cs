@@ -22,9 +22,9 @@ public sealed class ParameterLayout
         var layout = new ParameterLayout();
         long hidden = config.HiddenSize;
         layout.Add(TensorNames.Embedding, ParameterRole.Embedding, config.VocabSize, hidden);
-        foreach (var (name, role, shape) in Layer.All(config).SelectMany(layer => layer.Parameters))
+        foreach (var (name, role, shape) in LayerEmbeddings.Parameters(config).Concat(Layer.All(config).SelectMany(l => l.Parameters)))
             layout.Add(name, role, shape);
-        layout.Add(TensorNames.FinalNorm, ParameterRole.Norm, hidden);
+        layout.Add(TensorNames.FinalNorm(config), ParameterRole.Norm, hidden);
         if (!config.TieWordEmbeddings)
             layout.Add(TensorNames.Head, ParameterRole.Head, config.VocabSize, hidden);
         if (config.ScalarHead)
@@ -39,19 +39,17 @@ public sealed class ParameterLayout
         var layout = new ParameterLayout();
         if (lora.Rank < 1 || !(lora.Alpha > 0 && float.IsFinite(lora.Scale)))
             throw new ArgumentException($"an adapter of rank {lora.Rank} and alpha {lora.Alpha} does nothing: both must be more than 0");
-        var projections = Projection.All(config);
-        if (lora.TargetModules.FirstOrDefault(t =>
-            !Enumerable.Range(0, config.NumHiddenLayers).Any(i => projections.Any(p => p.IsNamed(i, t)))) is { } nothing)
+        var projections = Projection.InLayers(config).ToList();
+        if (lora.TargetModules.FirstOrDefault(t => !projections.Exists(p => p.Projection.IsNamed(p.Layer, t))) is { } nothing)
             throw new ArgumentException(
                 $"the adapter's target {nothing} is no projection of the model; they are "
-                + string.Join(", ", projections.Select(p => p.Module)));
-        for (var i = 0; i < config.NumHiddenLayers; i++)
-            foreach (var projection in projections.Where(p => lora.Targets(i, p)))
-            {
-                var rank = lora.RankOf(i, projection);
-                layout.Add(TensorNames.Adapter(i, projection, "A"), ParameterRole.AdapterDown, rank, projection.Inputs);
-                layout.Add(TensorNames.Adapter(i, projection, "B"), ParameterRole.AdapterUp, projection.Outputs, rank);
-            }
+                + string.Join(", ", Projection.All(config).Select(p => p.Module)));
+        foreach (var (i, projection) in projections.Where(p => lora.Targets(p.Layer, p.Projection)))
+        {
+            var rank = lora.RankOf(i, projection);
+            layout.Add(TensorNames.Adapter(i, projection, "A"), ParameterRole.AdapterDown, rank, projection.Inputs);
+            layout.Add(TensorNames.Adapter(i, projection, "B"), ParameterRole.AdapterUp, projection.Outputs, rank);
+        }
         if (lora.ScalarHead)
             layout.Add(TensorNames.AdapterScore, ParameterRole.ScalarHead, 1, config.HiddenSize);
         return layout;

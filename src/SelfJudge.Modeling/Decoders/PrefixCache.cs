@@ -25,12 +25,15 @@ public sealed class PrefixCache : IDisposable
     private long _now;
 
     /// <param name="maxBytes">Memory for keys and values; it is taken as it fills.</param>
+    /// <exception cref="ArgumentException">The model has recurrent blocks, which cannot go on from keys and values.</exception>
     public PrefixCache(DecoderConfig config, long maxBytes)
     {
+        if (config.Recurrent is not null)
+            throw new ArgumentException("a model with recurrent blocks has no prefix cache: read its sequences whole");
         Capacity = (int)Math.Min(int.MaxValue, maxBytes / KvCache.BytesOf(config, 1, 1));
         using var scope = Ops.Scope();
-        Tensor Layer() => Ops.Keep(Ops.Empty(Ops.Cpu, ScalarType.Float32, Capacity, 2 * config.Heads.KeyValueWidth));
-        _layers = [.. Enumerable.Range(0, config.NumHiddenLayers).Select(_ => Layer())];
+        _layers = [.. config.AttentionLayers.Select(layer =>
+            Ops.Keep(Ops.Empty(Ops.Cpu, ScalarType.Float32, Capacity, 2 * config.HeadsOf(layer).KeyValueWidth)))];
     }
 
     /// <summary>Tokens that there is room for.</summary>

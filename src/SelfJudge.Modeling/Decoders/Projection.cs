@@ -22,7 +22,14 @@ public sealed record Projection(string Module, string Block, int Start, int Outp
 
     public bool IsNamed(int layer, string target) => Means(target, NameIn(layer));
 
-    /// <summary>The projections of a layer that an adapter can stand beside. They are the same in every layer.</summary>
+    /// <summary>The projections that an adapter can stand beside, each name once, as the first layer that has it has it.</summary>
     public static IReadOnlyList<Projection> All(DecoderConfig config) =>
-        [.. new Layer(config, 0).Linears.Where(linear => linear.IsAdaptable).SelectMany(linear => linear.Parts)];
+        [.. InLayers(config).Select(found => found.Projection).DistinctBy(projection => projection.Module)];
+
+    /// <summary>The same for each layer, in the order of the layers.</summary>
+    internal static IEnumerable<(int Layer, Projection Projection)> InLayers(DecoderConfig config) =>
+        from linear in Layer.All(config).SelectMany(layer => layer.Linears)
+        where linear.IsAdaptable
+        from projection in linear.Parts
+        select (linear.Layer, projection);
 }

@@ -10,7 +10,9 @@ public static class RotaryFrequencies
     /// <param name="isLong">Whether they are for sequences beyond the model's positions, which LongRoPE rotates differently.</param>
     public static double[] Compute(DecoderConfig config, bool isLong = false)
     {
-        var frequencies = Plain(config, config.RopeTheta);
+        var frequencies = Plain(config.Sharing?.GlobalHeadDim ?? config.RotaryDim, config.RopeTheta);
+        if (config.RopeScaling is { Type: "proportional" } part)
+            return [.. frequencies.Select((frequency, i) => i < (int)(part.Share * frequencies.Length) ? frequency / part.Factor : 0)];
         if (config.RopeScaling is { Type: "yarn" } yarn)
             return Yarn(frequencies, yarn, config.RopeTheta);
         return config.RopeScaling is { ShortFactors: { } near, LongFactors: { } far }
@@ -23,13 +25,12 @@ public static class RotaryFrequencies
     {
         var global = new RotaryTable(Compute(config, positions > config.MaxPositionEmbeddings), positions, config.RopeScaling?.Magnitude
             ?? 1);
-        var local = config.LocalRopeTheta is { } theta ? new RotaryTable(Plain(config, theta), positions) : global;
+        var local = config.LocalRopeTheta is { } theta ? new RotaryTable(Plain(config.RotaryDim, theta), positions) : global;
         return [.. Enumerable.Range(0, config.NumHiddenLayers).Select(layer =>
             config.RotatedLayers?[layer] == false ? null : config.HeadsOf(layer).Window is null ? global : local)];
     }
 
-    private static double[] Plain(DecoderConfig config, double theta) =>
-        [.. Enumerable.Range(0, config.RotaryDim / 2).Select(i => Math.Pow(theta, -2.0 * i / config.RotaryDim))];
+    private static double[] Plain(int dim, double theta) => [.. Enumerable.Range(0, dim / 2).Select(i => Math.Pow(theta, -2.0 * i / dim))];
 
     // YaRN (Peng et al. 2023). Between the last frequency that is left alone and the first that is divided, the two are mixed by index.
     private static double[] Yarn(double[] frequencies, RopeScaling yarn, double theta)

@@ -15,6 +15,9 @@ public sealed class Tape(PackedBatch batch, bool checkpointing = false)
     /// <summary>[T, D] per layer: the residual stream that enters it. Only with checkpointing.</summary>
     internal List<Tensor> Inputs { get; } = [];
 
+    /// <summary>What its layers have read beside the residual stream.</summary>
+    internal SideStreams? Side { get; set; }
+
     /// <summary>[T, D] The residual stream before the final norm.</summary>
     internal Tensor? Last { get; set; }
 }

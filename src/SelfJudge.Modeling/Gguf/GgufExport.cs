@@ -52,6 +52,8 @@ public static class GgufExport
         if (GgufFamily.Of(config).ContextOf(config) is var context && context < GgufFamily.PositionsOf(config))
             yield return $"the file's context is {context} of the model's {GgufFamily.PositionsOf(config)} positions, because llama.cpp "
                 + "lacks its sliding window";
+        if (config.IsTextPart)
+            yield return "the file has only the text part of the model, so it reads no pictures";
         if (config.EosTokenIds.Count > 2
             && GgufVocabulary.OtherEnds(config, ModelFolder.ReadTokenizer(model)).Skip(2).ToList() is [_, ..] ends)
             yield return $"a GGUF file names at most three end tokens, so llama.cpp may not stop at {string.Join(", ", ends)}";

@@ -11,13 +11,16 @@ internal sealed class HostPrefixes(ModelHostOptions options, Func<bool> trains)
     private const int UsualTokens = 32_768, PartOfFreeMemory = 8;
 
     private readonly Lock _lock = new();
-    private readonly Dictionary<(int Layers, int Width), (PrefixCache Cache, bool IsOfTraining)> _caches = [];
+    private readonly Dictionary<string, (PrefixCache Cache, bool IsOfTraining)> _caches = [];
 
     /// <summary>Tokens that are held.</summary>
     public int Count => _caches.Values.Sum(held => held.Cache.Count);
 
-    public PrefixCache Of(DecoderConfig config)
+    /// <summary>Null for a model with recurrent blocks: their state cannot be had from the tokens that a cache holds.</summary>
+    public PrefixCache? Of(DecoderConfig config)
     {
+        if (config.Recurrent is not null)
+            return null;
         lock (_lock)
         {
             if (!_caches.TryGetValue(ShapeOf(config), out var held))
@@ -47,7 +50,8 @@ internal sealed class HostPrefixes(ModelHostOptions options, Func<bool> trains)
 
     public void Release() => KeepOnlyFor([]);
 
-    private static (int Layers, int Width) ShapeOf(DecoderConfig config) => (config.NumHiddenLayers, config.Heads.KeyValueWidth);
+    private static string ShapeOf(DecoderConfig config) =>
+        string.Join(' ', config.AttentionLayers.Select(layer => config.HeadsOf(layer).KeyValueWidth));
 
     // Training's memory is planned, and each of its steps empties the cache anyway.
     private long BytesFor(DecoderConfig config) => options.StatesPrefixCacheBytes || trains() ? options.PrefixCacheBytes

@@ -19,7 +19,7 @@ internal sealed class GpuMemory(StageLoad load)
     private int ElementBytes => load.Lora is null ? ModelMemory.FloatBytes : load.FrozenBytes;
 
     // The padded copies that attention reads and writes, per token and layer.
-    private long Padded => Config.Heads.RowWidth + Config.Heads.QueryWidth;
+    private long Padded => Config.GlobalHeads.RowWidth + Config.GlobalHeads.QueryWidth;
 
     /// <summary>An estimate of what is taken beside the tensors. The allocator keeps memory of those that come and go.</summary>
     public static long Reserve(long passingBytes) => ContextBytes + passingBytes / 4;

@@ -38,7 +38,7 @@ public static class ModelMemory
         var kept = checkpointing ? (layers - 1) * hidden + TapeFloats(config, lora) : layers * TapeFloats(config, lora);
         // The last layer's output, its norm, and the gradients of both; then what the gradient of one layer takes, in its largest block.
         var passing = 4 * hidden + hidden + Layer.All(config).SelectMany(layer => layer.Blocks).Max(block => block.BackwardFloats);
-        return kept + passing;
+        return kept + passing + 2 * SideStreams.Floats(config);
     }
 
     /// <summary>Bytes at the peak of a forward pass that keeps no tape: one layer's activations, what entered it and what it
@@ -48,14 +48,14 @@ public static class ModelMemory
 
     /// <summary>Activations per token at that peak.</summary>
     internal static long ForwardFloats(DecoderConfig config, LoraConfig? lora) =>
-        2L * config.HiddenSize + LayerFloats(config, lora, block => block.ForwardFloats);
+        2L * config.HiddenSize + SideStreams.Floats(config) + LayerFloats(config, lora, block => block.ForwardFloats);
 
-    /// <summary>Bytes of keys and values: 2 · L · (key and value width) per token of every slot.</summary>
+    /// <summary>Bytes of keys and values, as <see cref="KvCache.BytesOf"/> counts them.</summary>
     public static long KeyValueCache(DecoderConfig config, long slots, long capacity) => KvCache.BytesOf(config, slots, capacity);
 
     /// <summary>Bytes of a <see cref="PrefixCache"/> of at most <paramref name="maxBytes"/> when so many tokens have been read.</summary>
     public static long PrefixCache(DecoderConfig config, long tokens, long maxBytes) =>
-        Math.Min(tokens, maxBytes / KeyValueCache(config, 1, 1)) * KeyValueCache(config, 1, 1);
+        config.Recurrent is not null ? 0 : Math.Min(tokens, maxBytes / KeyValueCache(config, 1, 1)) * KeyValueCache(config, 1, 1);
 
     /// <summary>Bytes of the packed copies that a CPU generates with: of the adapter's matrices, and of the layers' and the head's, which
     /// are in bfloat16 where <paramref name="isNarrow"/>. Quantized matrices need no copy. It is an upper bound: float32 weights
@@ -76,7 +76,7 @@ public static class ModelMemory
                 Adapted(linear.Layer, p)));
     }
 
-    /// <summary>Bytes of keys and values that the samples of one prompt take when all of them reach their limit.</summary>
+    /// <summary>Bytes of keys, values and recurrent states that the samples of one prompt take when all reach their limit.</summary>
     public static long Samples(DecoderConfig config, int prompt, int samples, int newTokens)
     {
         var (shared, own) = KvCache.BlocksOf(config, prompt, newTokens);

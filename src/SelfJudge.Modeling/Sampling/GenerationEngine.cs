@@ -24,7 +24,7 @@ public sealed class GenerationEngine(DecoderModel model, int maxPrefillTokens) :
     internal bool DrawsOnHost { get; init; }
 
     /// <summary>Gives the cache in which sequences outlive their samples; null if there is none.</summary>
-    internal Func<PrefixCache>? Prefixes { get; init; }
+    internal Func<PrefixCache?>? Prefixes { get; init; }
 
     internal IBatchDecoder Decoder =>
         field ??= model.DecodesByScript && !DrawsOnHost ? new ScriptedDecoder(model, Graphs)

@@ -9,22 +9,25 @@ namespace SelfJudge.Modeling.Sampling;
 
 /// <summary>Decodes one token at a time through the model's kernels and a cache of blocks, and draws on the host.</summary>
 /// <param name="prefixes">Gives the cache in which sequences outlive their samples; null if there is none.</param>
-internal sealed class PagedDecoder(DecoderModel model, Func<PrefixCache>? prefixes = null) : IBatchDecoder
+internal sealed class PagedDecoder(DecoderModel model, Func<PrefixCache?>? prefixes = null) : IBatchDecoder
 {
     // Less than this is not worth keeping.
     private const int FewestKept = CachedLayer.BlockTokens;
 
     private readonly KvCache _cache = new(model.Config, model.Weights.Buffer.Flat.device, model.Kernels);
+    private readonly int _stateBlocks = KvCache.StateBlocks(model.Config);
     private readonly TokenSampler _sampler = new();
     private readonly Dictionary<ActiveSample, Reservation> _reservations = [];
 
     public long BlockBytes { get; } = KvCache.BytesOf(model.Config, 1, CachedLayer.BlockTokens);
 
-    public long Blocks => _cache.Blocks;
+    public long Blocks => _cache.Blocks + StateBlocks;
 
-    public long ExpectedBlocks { get => _cache.ExpectedBlocks; set => _cache.ExpectedBlocks = value; }
+    public long ExpectedBlocks { get => _cache.ExpectedBlocks; set => _cache.ExpectedBlocks = value - StateBlocks; }
 
     public CacheNeed Need { get; private set; }
+
+    private long StateBlocks => (long)_stateBlocks * _reservations.Count;
 
     public void Seat(IReadOnlyList<ActiveSample[]> prompts)
     {
@@ -33,6 +36,7 @@ internal sealed class PagedDecoder(DecoderModel model, Func<PrefixCache>? prefix
             var blocks = KvCache.BlocksOf(model.Config, samples[0].Request.Prompt.Length, samples[0].Request.Options.MaxNewTokens);
             var reservation = new Reservation(blocks.Shared, blocks.Own, samples.Length);
             Need = Need.With(blocks, samples.Length);
+            _cache.ExpectedBlocks -= (long)_stateBlocks * samples.Length;
             foreach (var (sample, slot) in samples.Zip(_cache.Take(samples.Length)))
                 (sample.Slot, _reservations[sample]) = (slot, reservation);
         }
@@ -42,7 +46,7 @@ internal sealed class PagedDecoder(DecoderModel model, Func<PrefixCache>? prefix
     {
         // A single token would be computed as a decoded one is, which may change its last bits.
         if (first.Request.Prompt.Length >= FewestKept)
-            prefixes?.Invoke().Recall(model, first.Request.Prompt.AsSpan(..^2), _cache, first.Slot);
+            prefixes?.Invoke()?.Recall(model, first.Request.Prompt.AsSpan(..^2), _cache, first.Slot);
         return _cache.Length(first.Slot);
     }
 
@@ -93,11 +97,11 @@ internal sealed class PagedDecoder(DecoderModel model, Func<PrefixCache>? prefix
     private void Keep(ActiveSample sample)
     {
         if (_cache.Length(sample.Slot) is >= FewestKept and var length)
-            prefixes?.Invoke().Keep(model, sample.Tokens.AsSpan(0, length), _cache, sample.Slot);
+            prefixes?.Invoke()?.Keep(model, sample.Tokens.AsSpan(0, length), _cache, sample.Slot);
     }
 
     private bool DecodesAsItReads(int tokens) =>
-        PagedAttention.DecodesAsItReads(model.Config.Heads with { Window = model.Config.SlidingWindow }, tokens);
+        model.Config.AttentionLayers.All(layer => PagedAttention.DecodesAsItReads(model.Config.HeadsOf(layer), tokens));
 
     private void Draw(ActiveSample sample, ReadOnlySpan<float> logits, int row)
     {

@@ -7,7 +7,7 @@ namespace SelfJudge.Modeling.Tests.Checkpoints;
 public sealed partial class ModelFolderTests
 {
     [Theory]
-    [InlineData("model_type", "\"mistral3\"", "model_type is mistral3; supported are llama, mistral, qwen2, qwen3")]
+    [InlineData("model_type", "\"falcon\"", "model_type is falcon; supported are llama, mistral, qwen2, qwen3")]
     [InlineData("hidden_size", "null", "hidden_size is missing")]
     [InlineData("quantization_config", "{\"quant_method\": \"gptq\"}",
         "the weights are quantized (quantization_config: \"gptq\"), which is not supported")]

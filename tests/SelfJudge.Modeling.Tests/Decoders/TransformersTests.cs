@@ -25,11 +25,18 @@ public sealed class TransformersTests : IDisposable
 
     private readonly TemporaryFolder _folder = new();
 
+    /// <summary>Those of tests/data/families. Their golden files also have gradients and an adapter.</summary>
+    public static TheoryData<string> Own => [.. OwnNames];
+
     public static TheoryData<string> Families =>
     [
         "llama-gqa", "mistral-window8", "qwen2", "qwen3", "gemma2", "gemma3-text", "granite", "olmo2", "phi3", "smollm3", "more/mixtral",
-        "more/qwen3-moe", "more/qwen3-moe-nonorm",
+        "more/qwen3-moe", "more/qwen3-moe-nonorm", .. OwnNames,
     ];
+
+    public static TheoryData<string> WithoutGoldenGradients => [.. Families.Select(row => row.Data).Except(OwnNames)];
+
+    private static string[] OwnNames => ["gemma3", "ministral3", "olmo3", "granite4", "lfm2", "qwen3.5", "gemma4", "gemma4-text"];
 
     public void Dispose() => _folder.Dispose();
 
@@ -65,8 +72,47 @@ public sealed class TransformersTests : IDisposable
     }
 
     [Theory]
-    [MemberData(nameof(Families))]
+    [MemberData(nameof(WithoutGoldenGradients))]
     public void The_gradient_of_every_parameter_is_the_slope_of_the_log_probability(string family) => AssertGradient(PathOf(family));
+
+    [Theory]
+    [MemberData(nameof(Own))]
+    public void The_gradient_of_every_parameter_is_that_of_transformers(string family)
+    {
+        using var weights = Read(PathOf(family));
+        var golden = Golden<Dictionary<string, float[]>>(family, "gradients");
+        foreach (var kernels in Both)
+        {
+            var model = TestModels.Model(weights, kernels: kernels);
+            var gradient = Gradient(model, Sequences(family)[0], checkpointing: false);
+            Assert.Equal(gradient, Gradient(model, Sequences(family)[0], checkpointing: true));
+            Assert.All(weights.Buffer.Layout.Parameters, p =>
+            {
+                // transformers has a layer's scalar as a buffer, which is not trained.
+                var expected = p.Name.EndsWith("layer_scalar", StringComparison.Ordinal) ? [0, 0] : golden[p.Name];
+                var own = gradient[(int)p.Offset..(int)(p.Offset + p.Size)];
+                Assert.Equal(expected[0], TensorPrimitives.Norm(own), 2e-4 * expected[0]);
+                Assert.Equal(expected[1], own.Select((value, i) => value * Math.Cos(i)).Sum(), 2e-4 * expected[0]);
+            });
+        }
+    }
+
+    [Theory]
+    [MemberData(nameof(Own))]
+    public void PEFTs_adapter_gives_its_log_probabilities_also_when_it_is_copied_or_merged(string family)
+    {
+        var (given, expected) = (Path.Combine(PathOf(family), "adapter"), Golden<float[]>(family, "adapter_logprobs"));
+        ModelConversion.Convert(PathOf(family), given, merge: false, bf16: false, _folder.In("copied"));
+        ModelConversion.Convert(PathOf(family), given, merge: true, bf16: false, _folder.In("merged"));
+        using DecoderWeights weights = Read(_folder.In("copied")), merged = Read(_folder.In("merged"));
+        foreach (var folder in new[] { given, _folder.In("copied/adapter") })
+        {
+            using var adapter = AdapterFolder.Read(folder, weights.Config, Ops.Cpu);
+            TestModels.AssertClose(expected, LogProbs(TestModels.Model(weights, adapter), Sequences(family)[1]), 1e-5f);
+            Assert.NotEmpty(AdapterFolder.ReadConfig(folder).Config.TargetModules);
+        }
+        TestModels.AssertClose(expected, LogProbs(TestModels.Model(merged), Sequences(family)[1]), 1e-5f);
+    }
 
     /// <summary>What the golden models leave at values that change little or nothing.</summary>
     [Theory]
@@ -112,7 +158,20 @@ public sealed class TransformersTests : IDisposable
     [InlineData("gemma3-text", """{"use_bidirectional_attention": true}""", "which is not supported")]
     [InlineData("gemma2", """{"hidden_activation": "gelu"}""", "supported is gelu_pytorch_tanh")]
     [InlineData("phi3", """{"rope_parameters": {"partial_rotary_factor": 0.2}}""", "an even part")]
-    [InlineData("phi3", """{"original_max_position_embeddings": 16, "rope_parameters": {"type": "longrope", "short_factor": [1]}}""", "8 numbers")]
+    [InlineData("phi3", """{"original_max_position_embeddings": 16, "rope_parameters": {"type": "longrope", "short_factor": [1]}}""",
+        "8 numbers")]
+    [InlineData("granite4", """{"layer_types": ["mamba", "attention"]}""", "Granite's Mamba layers are not supported")]
+    [InlineData("granite4", """{"num_local_experts": 4}""", "Granite's experts are not supported")]
+    [InlineData("granite4", """{"position_embedding_type": "nope"}""", "position_embedding_type is nope")]
+    [InlineData("lfm2", """{"conv_bias": true}""", "conv_bias is true, which is not supported")]
+    [InlineData("lfm2", """{"full_attn_idxs": []}""", "no layer of full_attention")]
+    [InlineData("lfm2", """{"layer_types": ["conv"]}""", "for each of 3 layers")]
+    [InlineData("gemma4-text", """{"enable_moe_block": true}""", "Gemma 4's experts are not supported")]
+    [InlineData("gemma4-text", """{"num_kv_shared_layers": 1}""", "a layer of each kind that shares")]
+    [InlineData("gemma4-text", """{"per_layer_config": {"0": {"head_dim": 4}}}""", "per_layer_config may only give")]
+    [InlineData("gemma4-text", """{"use_bidirectional_attention": "all"}""", "which is not supported")]
+    [InlineData("gemma3", """{"text_config": {"model_type": "llama"}}""", "text_config.model_type is llama")]
+    [InlineData("ministral3", """{"quantization_config": {"quant_method": "fp8", "weight_block_size": [96, 96]}}""", "powers of 2")]
     public void A_familys_key_that_cannot_be_followed_is_named(string family, string keys, string message) =>
         Assert.Contains(message, Assert.Throws<InvalidDataException>(() => ModelFolder.ReadConfig(Changed(family, keys))).Message);
 
@@ -139,8 +198,16 @@ public sealed class TransformersTests : IDisposable
         Assert.Equal(await Margin("policy"), await Margin("merged"), 1e-3);
         var described = host.DescriptionOf("read");
         Assert.Equal(described.TrainedParameters, ModelMemory.Parameters(described.Config, lora));
-        Assert.Equal(family == "phi3" ? ["qkv_proj", "o_proj", "gate_up_proj", "down_proj"]
-            : described.Config.Experts is null ? Projection.Modules : Projection.Modules.Take(4), described.Lora!.TargetModules);
+        Assert.Equal(family switch
+        {
+            "phi3" => ["qkv_proj", "o_proj", "gate_up_proj", "down_proj"],
+            "granite4" => [.. Projection.Modules.Take(4), "input_linear", "output_linear"],
+            "lfm2" => ["q_proj", "k_proj", "v_proj", "out_proj", "w1", "w3", "w2", "in_proj"],
+            "qwen3.5" => ["in_proj_qkv", "in_proj_z", "in_proj_b", "in_proj_a", "out_proj", .. Projection.Modules.Skip(4),
+                .. Projection.Modules.Take(4)],
+            "gemma4" => [.. Projection.Modules, "per_layer_input_gate", "per_layer_projection"],
+            _ => described.Config.Experts is null ? Projection.Modules : Projection.Modules.Take(4),
+        }, described.Lora!.TargetModules);
     }
 
     [Theory]
@@ -225,7 +292,7 @@ public sealed class TransformersTests : IDisposable
         return Ops.ToArray(gradient.Buffer.Flat);
     }
 
-    private static float[] LogProbs(DecoderModel model, int[] ids)
+    internal static float[] LogProbs(DecoderModel model, int[] ids)
     {
         using var scope = Ops.Scope();
         var batch = new ResponseBatch([(ids[..1], ids[1..])]);
@@ -234,13 +301,14 @@ public sealed class TransformersTests : IDisposable
 
     private static int Positions(DecoderWeights weights, int[] ids) => Math.Max(ids.Length, weights.Config.MaxPositionEmbeddings);
 
-    internal static string PathOf(string family) => TestData.Path($"shared/../golden/{family}");
+    internal static string PathOf(string family) =>
+        TestData.Path(OwnNames.Contains(family) ? $"families/{family}" : $"shared/../golden/{family}");
 
-    private static DecoderWeights Read(string folder) => ModelFolder.ReadWeights(folder, ModelFolder.ReadConfig(folder), Ops.Cpu);
+    internal static DecoderWeights Read(string folder) => ModelFolder.ReadWeights(folder, ModelFolder.ReadConfig(folder), Ops.Cpu);
 
     private static int[][] Sequences(string family) => Golden<int[][]>(family, "sequences");
 
-    private static T Golden<T>(string family, string key) =>
+    internal static T Golden<T>(string family, string key) =>
         JsonElement.Parse(File.ReadAllText(Path.Combine(PathOf(family), "golden.json"))).GetProperty(key).Deserialize<T>()!;
 
     private string Changed(string family, string keys)

@@ -26,7 +26,8 @@ public sealed class PublishedModelTests : GgufTests
     private string Target => Folder.In("model.gguf");
 
     [Fact]
-    public void Every_family_is_among_them() => Assert.Equal(Modeling.Decoders.Architecture.All.Select(family => family.ModelType).Order(),
+    public void Every_family_of_GGUF_files_is_among_them() => Assert.Equal(
+        Modeling.Decoders.Architecture.All.Select(family => family.ModelType).Where(type => GgufFamily.Find(type) is not null).Order(),
         PublishedModel.All.Select(model => $"{model.Value!["config"]!["model_type"]}").Distinct().Order());
 
     [Theory(Explicit = true)]

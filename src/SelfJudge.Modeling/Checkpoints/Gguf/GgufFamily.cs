@@ -18,12 +18,17 @@ internal sealed record GgufFamily(string Name)
 
     /// <summary>The <c>model_type</c> of a model without experts, or of Qwen's with them.</summary>
     public static string ModelTypeOf(string name) => Architecture.All.Select(family => family.ModelType).Order(StringComparer.Ordinal)
-        .FirstOrDefault(type => Of(type).Name == name) ?? throw new InvalidDataException($"general.architecture is {name}; supported are "
-            + string.Join(", ", Architecture.All.Select(family => Of(family.ModelType).Name).Distinct()));
+        .FirstOrDefault(type => Find(type)?.Name == name) ?? throw new InvalidDataException($"general.architecture is {name}; supported "
+            + $"are {string.Join(", ", Architecture.All.Select(family => Find(family.ModelType)?.Name).OfType<string>().Distinct())}");
 
     public static GgufFamily Of(DecoderConfig config) => Of(config.Architecture.ModelType);
 
-    public static GgufFamily Of(string modelType) => modelType switch
+    public static GgufFamily Of(string modelType) => Find(modelType)
+        ?? throw new InvalidDataException($"models of type {modelType} cannot be written as GGUF. Write a Hugging Face folder instead, "
+            + "and give that to llama.cpp's convert_hf_to_gguf.py");
+
+    /// <summary>Null for a family that is neither read from GGUF nor written as that.</summary>
+    public static GgufFamily? Find(string modelType) => modelType switch
     {
         "llama" or "mistral" or "mixtral" => new("llama") { Interleaves = true },
         "granite" or "smollm3" => new(modelType) { Interleaves = true },
@@ -31,7 +36,7 @@ internal sealed record GgufFamily(string Name)
         "qwen3_moe" => new("qwen3moe"),
         "gemma2" => new("gemma2") { WindowPeriod = 2, LayersWithOwnScale = 46 },
         "gemma3_text" => new("gemma3") { WindowPeriod = 6, LayersWithOwnScale = 62 },
-        var other => throw new InvalidDataException($"models of type {other} cannot be written as GGUF"),
+        _ => null,
     };
 
     /// <summary>What of a model llama.cpp would compute differently; null if there is nothing.</summary>

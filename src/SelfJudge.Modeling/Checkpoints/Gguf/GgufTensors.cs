@@ -49,7 +49,7 @@ internal static class GgufTensors
     public static string NameOf(string name, Architecture family) => name.Split('.') switch
     {
         _ when name == TensorNames.Embedding => Embedding,
-        _ when name == TensorNames.FinalNorm => "output_norm.weight",
+        ["model", "norm", "weight"] => "output_norm.weight",
         _ when name == TensorNames.Head => Head,
         [_, _, var layer, _, "experts", _, var module, var kind] => $"blk.{layer}.{ModuleOf(module, family)}_exps.{kind}",
         [_, _, var layer, .., var module, var kind] => $"blk.{layer}.{ModuleOf(module, family)}.{kind}",

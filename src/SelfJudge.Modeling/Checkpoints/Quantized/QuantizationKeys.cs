@@ -18,9 +18,12 @@ internal static class QuantizationKeys
         if (json[Key] is not { } keys)
             return;
         var method = (keys as JsonObject)?["quant_method"];
-        if ($"{method}" is not ("awq" or "bitsandbytes"))
+        if ($"{method}" is not ("awq" or "bitsandbytes" or "fp8"))
             throw new InvalidDataException(
                 $"the weights are quantized ({Key}: {method?.ToJsonString() ?? "of no named method"}), {Unsupported}");
+        // The size of a block is told from the shapes, which works for these sizes only.
+        if ($"{method}" == "fp8" && ConfigValues.Numbers<int>(keys.AsObject(), "weight_block_size")?.TrueForAll(int.IsPow2) == false)
+            throw new InvalidDataException($"{Key}.weight_block_size must be powers of 2");
         // AWQ's other layouts have tensors of the same names.
         foreach (var (key, supported) in new[] { ("version", "gemm"), ("format", "gemm"), ("bits", "4"), ("zero_point", "true") })
             if ($"{method}" == "awq" && keys[key] is { } value && !$"{value}".Equals(supported, StringComparison.OrdinalIgnoreCase))

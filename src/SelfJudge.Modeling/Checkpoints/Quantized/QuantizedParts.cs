@@ -40,6 +40,8 @@ internal sealed class QuantizedParts(string file, string module, Dictionary<stri
     public static Dictionary<string, StoredTensor> Assemble(Dictionary<string, RawTensor> tensors)
     {
         var matrices = new Dictionary<string, StoredTensor>(StringComparer.Ordinal);
+        foreach (var (name, part) in tensors.Where(t => t.Key.EndsWith(Float8.Suffix, StringComparison.Ordinal)).ToList())
+            matrices[$"{name[..^Float8.Suffix.Length]}.weight"] = Float8.Open(new(part.File.Path, name[..^Float8.Suffix.Length], tensors));
         foreach (var (suffix, open) in Formats)
             foreach (var (name, part) in tensors.Where(tensor => tensor.Key.EndsWith(suffix, StringComparison.Ordinal)).ToList())
             {
@@ -54,6 +56,8 @@ internal sealed class QuantizedParts(string file, string module, Dictionary<stri
             }
         return matrices;
     }
+
+    public string File => file;
 
     public bool Has(string part) => tensors.ContainsKey($"{module}.{part}");
 

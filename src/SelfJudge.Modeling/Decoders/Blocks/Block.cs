@@ -29,6 +29,9 @@ internal abstract class Block
     /// <summary>Floats per token that its gradient takes meanwhile.</summary>
     public abstract long BackwardFloats { get; }
 
+    /// <summary>Floats of the <see cref="RecurrentState"/> that it has for each sequence.</summary>
+    public virtual long StateFloats => 0;
+
     /// <summary>Matrix elements that each token is multiplied by.</summary>
     public virtual long Multiplications => Linears.Sum(linear => (long)linear.Inputs * linear.Outputs);
 

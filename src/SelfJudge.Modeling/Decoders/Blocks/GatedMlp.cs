@@ -17,7 +17,7 @@ internal sealed class GatedMlp : Block, IScriptedBlock
         // PEFT's handling of experts depends on the version of transformers, so models with experts are adapted in attention only.
         var isAdaptable = config.Experts is null;
         _gateUp = new Linear(layer, path, config.HiddenSize,
-            config.Architecture.FusesProjections ? [("gate_up_proj", 2 * inner)] : [(names.Gate, inner), (names.Up, inner)])
+            names.Gate == names.Up ? [(names.Gate, 2 * inner)] : [(names.Gate, inner), (names.Up, inner)])
         {
             IsAdaptable = isAdaptable,
         };

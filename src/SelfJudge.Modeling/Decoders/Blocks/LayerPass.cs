@@ -12,7 +12,7 @@ internal delegate (Tensor Out, Tensor? Kept) Attend(IKernels kernels, int layer,
 
 /// <summary>One batch on its way through the layers: it gives blocks their weights, with the adapter beside them.</summary>
 internal sealed record LayerPass(DecoderWeights Weights, LoraAdapter? Adapter, IKernels Kernels, Func<int, RotaryTable?> RotaryOf,
-    PackedBatch Batch, Attend Attend)
+    PackedBatch Batch, Attend Attend, PassTensors Tensors)
 {
     /// <summary>The only rows whose results are wanted; null is all.</summary>
     public int[]? Rows { get; init; }
@@ -20,6 +20,13 @@ internal sealed record LayerPass(DecoderWeights Weights, LoraAdapter? Adapter, I
     /// <summary>Where the gradient of the base weights is added; null where they are not trained. So with the adapter's.</summary>
     public DecoderWeights? Gradient { get; init; }
     public LoraAdapter? AdapterGradient { get; init; }
+
+    /// <summary>Of each sequence the state that recurrent blocks go on from, and update; null where all sequences begin here.</summary>
+    public RecurrentState[]? States { get; init; }
+
+    /// <summary>Null for a model whose layers read only the residual stream. So with the gradient.</summary>
+    public SideStreams? Side { get; init; }
+    public SideStreams? SideGradient { get; init; }
 
     public float Eps => Weights.Config.RmsNormEps;
 
@@ -31,7 +38,35 @@ internal sealed record LayerPass(DecoderWeights Weights, LoraAdapter? Adapter, I
 
     /// <summary>Adds the gradient of <see cref="Norm"/> to <paramref name="dX"/>.</summary>
     public void NormBackward(string name, Tensor dOut, Tensor x, Tensor dX) =>
-        Kernels.RmsNormBackward(dOut, x, NormWeight(name), Eps, dX, Gradient?.NormOf(name));
+        Kernels.RmsNormBackward(dOut, x, NormWeight(name), Eps, dX, Gradient?[name]);
+
+    /// <summary>Norms each stretch of a row that is as long as the weight, such as each head.</summary>
+    public Tensor NormEach(Tensor x, Tensor weight, float eps) =>
+        Kernels.RmsNorm(x.contiguous().view(-1, weight.size(0)), weight, eps).view(x.size(0), -1);
+
+    /// <summary>The gradient of <see cref="NormEach"/> with respect to x. That of the weight is added where it is given.</summary>
+    public Tensor NormEachBackward(Tensor dOut, Tensor x, Tensor weight, float eps, Tensor? dWeight)
+    {
+        var parts = x.contiguous().view(-1, weight.size(0));
+        var dX = Ops.ZerosLike(parts);
+        Kernels.RmsNormBackward(dOut.contiguous().view(-1, weight.size(0)), parts, weight, eps, dX, dWeight);
+        return dX.view(x.size(0), -1);
+    }
+
+    /// <summary>A vector of equal elements, in the type and place of another tensor. It lasts as long as the pass.</summary>
+    public Tensor Constant(float value, int length, Tensor like) => Tensors.Once((value, length, like.dtype),
+        () => [Ops.To(Ops.FromArray([.. Enumerable.Repeat(value, length)], like.device), like.dtype)])[0];
+
+    /// <summary>The rows of a table for the batch's tokens, in the type of activations.</summary>
+    public Tensor Embed(WeightMatrix table)
+    {
+        if (table.Quantized is { } quantized)
+            return quantized.Embed(Batch.Tokens);
+        if (!Weights.IsNarrow)
+            return Kernels.Embed(table.Weight, Batch.Tokens);
+        IndexCheck.Rows(Batch.Tokens, Weights.Config.VocabSize, "token");
+        return Ops.To(Ops.Rows(table.Weight, Ops.FromArray(Batch.Tokens, table.Weight.device)), Kernels.ActivationType(Weights.Type));
+    }
 
     /// <summary>x·Wᵀ, plus the bias, the adapter's part and <paramref name="residual"/> where there are any.</summary>
     public Tensor Project(Linear linear, Tensor x, BlockTape? kept, Tensor? residual = null)

@@ -98,7 +98,7 @@ internal sealed class StepScript(DecoderWeights weights, IReadOnlyList<LoraAdapt
     /// <summary>Ends the function with the logits of the last layer's output.</summary>
     public void End(string x)
     {
-        var logits = Let($"head({Norm(TensorNames.FinalNorm, x)}, {Weight(weights.Head.Weight)})");
+        var logits = Let($"head({Norm(TensorNames.FinalNorm(weights.Config), x)}, {Weight(weights.Head.Weight)})");
         Scale(logits, weights.Config.LogitScale);
         if (weights.Config.LogitCap is { } cap)
             Let($"{logits}.div_({Float(cap)}).tanh_().mul_({Float(cap)})");
