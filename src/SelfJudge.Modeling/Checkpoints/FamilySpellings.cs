@@ -17,9 +17,13 @@ internal static class FamilySpellings
         [Architecture.Olmo3.ModelType] = (FromOlmo3, ToRopeByKind),
         [Architecture.Ministral3.ModelType] = (FromMinistral3, ToMinistral3),
         [Architecture.Lfm2.ModelType] = (FromLfm2, ToLfm2),
-        [Architecture.Qwen35.ModelType] = (FromQwen35, _ => { }),
+        [Architecture.Qwen35.ModelType] = (FromQwen35, Unchanged),
         [Architecture.Gemma4.ModelType] = (FromGemma4, ToRopeByKind),
     };
+
+    private static void Unchanged(JsonObject json)
+    {
+    }
 
     /// <summary>A configuration in the usual keys. The given one is not changed.</summary>
     /// <exception cref="InvalidDataException">It asks for a part of its family that is not supported.</exception>

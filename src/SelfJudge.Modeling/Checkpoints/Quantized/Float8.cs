@@ -10,12 +10,13 @@ internal static class Float8
 {
     public const string Suffix = ".weight_scale_inv";
 
+    private static readonly string[] ActivationScales = ["activation_scale", "input_scale"];
     private static readonly float[] Values = [.. Enumerable.Range(0, 256).Select(ValueOf)];
 
     public static StoredTensor Open(QuantizedParts parts)
     {
         var (weight, scales) = (parts.Take("weight", "F8_E4M3"), parts.Take(Suffix[1..], QuantizedParts.Floats));
-        foreach (var unused in new[] { "activation_scale", "input_scale" }.Where(parts.Has))
+        foreach (var unused in ActivationScales.Where(parts.Has))
             _ = parts.Take(unused, QuantizedParts.Floats);
         var ((rows, columns), (down, across)) = (parts.ShapeOf(weight), scales.Entry.Elements == 1 ? (1, 1) : parts.ShapeOf(scales));
         int Block(int length, int blocks) => (int)BitOperations.RoundUpToPowerOf2((uint)((length + blocks - 1) / blocks)) is var size
