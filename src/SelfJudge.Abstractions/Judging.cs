@@ -88,6 +88,10 @@ public sealed record TournamentRequest
     /// <summary>The responses as they were sampled, if the judge is the reference and is to report their log-probabilities.</summary>
     [Id(14)]
     public IReadOnlyList<ResponseIds>? Sampled { get; init; }
+
+    /// <summary>The places of the responses that never left their thoughts, and so lose to any other.</summary>
+    [Id(15)]
+    public IReadOnlyList<int>? Unanswered { get; init; }
 }
 
 /// <summary>How the completions' likelihood counts in their matches (<see cref="MatchPrior"/>).</summary>

@@ -85,6 +85,10 @@ public sealed record PromptRequest
     /// <summary>Whether the judge is also the loss's reference, so that the pass which grades a sample can read its likelihood.</summary>
     [Id(20)]
     public bool JudgeIsReference { get; init; }
+
+    /// <summary>Whether the judge reads the thoughts of a model that thinks aloud, and not only its answer.</summary>
+    [Id(21)]
+    public bool JudgeReadsThoughts { get; init; }
 }
 
 /// <summary>What is said of a prompt's completions: what in a stage's training judges its samples.</summary>

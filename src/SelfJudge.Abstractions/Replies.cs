@@ -79,6 +79,10 @@ public sealed record ReplyEnd([property: Id(0)] FinishReason Finish, [property: 
     /// <summary>How many of the prompt's tokens came from the prefix cache.</summary>
     [Id(3)]
     public int CachedTokens { get; init; }
+
+    /// <summary>As <see cref="Completion.Answer"/>.</summary>
+    [Id(4)]
+    public string? Answer { get; init; }
 }
 
 /// <summary>A token of a reply.</summary>

@@ -16,7 +16,15 @@ public sealed record Completion(
     [property: Id(2)] FinishReason Finish,
     [property: Id(3)] ulong Seed,
     [property: Id(4)] long PolicyVersion,
-    [property: Id(5)] string Text);
+    [property: Id(5)] string Text)
+{
+    /// <summary>What it says after its thoughts: empty if it never leaves them, and null if none were found or sought.</summary>
+    [Id(6)]
+    public string? Answer { get; init; }
+
+    /// <summary>What a judge reads of it.</summary>
+    public string JudgedText() => Answer ?? Text;
+}
 
 /// <summary>Asks a policy replica for completions of one prompt, one for each seed.</summary>
 /// <param name="Model">The id of the policy on the model host.</param>
@@ -31,6 +39,10 @@ public sealed record SampleRequest(
     /// <summary>All completions but the first continue the first from a random place within this share of it; 0 turns that off.</summary>
     [Id(5)]
     public double Branch { get; init; }
+
+    /// <summary>Whether completions get their <see cref="Completion.Answer"/>.</summary>
+    [Id(6)]
+    public bool SeparatesThoughts { get; init; }
 }
 
 /// <summary>Completions in the order of the seeds, and the prompt as the policy saw it.</summary>

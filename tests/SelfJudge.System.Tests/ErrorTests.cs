@@ -111,7 +111,8 @@ public sealed partial class ErrorTests : IDisposable
         Directory.CreateDirectory(_folder["model"]);
         File.WriteAllText(_folder["model/config.json"], """{"model_type": "gpt2"}""");
         await AssertFails($"{_folder["model/config.json"]}: model_type is gpt2; supported are llama, mistral, qwen2, qwen3, qwen3_moe, "
-            + "mixtral, gemma2, gemma3_text, phi3, olmo2, smollm3, granite",
+            + "mixtral, gemma2, gemma3_text, phi3, olmo2, smollm3, granite, "
+            + "granitemoehybrid, olmo3, ministral3, lfm2, qwen3_5_text, gemma4_text, gemma3, mistral3, qwen3_5, gemma4",
             SmallRun.Train(Run, "--model", _folder["model"]));
     }
 

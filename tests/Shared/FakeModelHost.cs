@@ -48,7 +48,8 @@ internal sealed partial class FakeModelHost(string name = "fake") : IModelHost
         EosTokenIds = [0],
     };
 
-    private readonly PromptEncoder _encoder = new(WorldTokenizer.Create(), DialogueTemplate.World, Config.MaxPositionEmbeddings);
+    private Func<ulong, int[]>? _writes;
+    private PromptEncoder _encoder = new(WorldTokenizer.Create(), DialogueTemplate.World, Config.MaxPositionEmbeddings);
     private readonly ConcurrentDictionary<string, FakeModel> _models = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, ulong> _saved = new(StringComparer.Ordinal);
     private int _sampleCalls, _openTrainings;
@@ -134,6 +135,9 @@ internal sealed partial class FakeModelHost(string name = "fake") : IModelHost
         _models.TryRemove(model, out _);
         return Task.CompletedTask;
     }
+
+    /// <summary>Gives its models another tokenizer and template, and the tokens that they write for each seed.</summary>
+    public void Speak(PromptEncoder encoder, Func<ulong, int[]> writes) => (_encoder, _writes) = (encoder, writes);
 
     public PromptEncoder EncoderOf(string model)
     {
@@ -231,6 +235,8 @@ internal sealed partial class FakeModelHost(string name = "fake") : IModelHost
     /// <summary>The completion of a prompt by a seed.</summary>
     public SampledSequence Complete(int[] prompt, ulong seed, long version)
     {
+        if (_writes?.Invoke(seed) is { } given)
+            return new SampledSequence(given, [.. given.Select(_ => -0.5f)], FinishReason.Stop, seed, version);
         var random = new CounterRandom(prompt.Aggregate(seed, (hash, id) => Seeds.Derive(hash, id)));
         int[] ids = [.. Enumerable.Range(0, Length(seed)).Select(_ => _encoder.Tokenizer.IdOf(random.Pick(Content))!.Value),
             _encoder.Tokenizer.EosToken];

@@ -3,6 +3,7 @@ using SelfJudge.Abstractions;
 using SelfJudge.Answering.Models;
 using SelfJudge.Grains.Prompts;
 using SelfJudge.Grains.Replicas;
+using SelfJudge.Preferences.Feedback;
 using SelfJudge.Preferences.Judging;
 using SelfJudge.Preferences.Randomness;
 using SelfJudge.Preferences.Sampling;
@@ -110,14 +111,18 @@ internal sealed class ModelClient(IGrainFactory grains, SubmittedModel model, bo
     {
         var priors = await Priors([.. samples.Select(s => s.End!)], cancellation);
         // The samples continue an answer that the caller may have begun, and the judge reads all of it.
-        var answers = samples.Select(sample => request.Prompt.Text + sample.Text).ToList();
-        var bracket = await Play(request.Prompt.Turns!, answers, request.Seeds[0], priors, watch, cancellation);
+        var answers = samples.Select(sample => sample.End!.Answer ?? request.Prompt.Text + sample.Text).ToList();
+        var bracket = await Play(request.Prompt.Turns!, answers, Matches.UnansweredOf(samples.Select(sample => sample.End!.Answer)),
+            request.Seeds[0], priors, watch, cancellation);
         return new BestOfN(samples, bracket);
     }
 
     /// <summary>Plays a tournament among any responses.</summary>
-    public async Task<Bracket> Play(IReadOnlyList<Turn> turns, IReadOnlyList<string> responses, ulong seed, IReadOnlyList<double>? priors,
-        Func<Bracket, Task>? watch, CancellationToken cancellation)
+    public Task<Bracket> Play(IReadOnlyList<Turn> turns, IReadOnlyList<string> responses, ulong seed, IReadOnlyList<double>? priors,
+        Func<Bracket, Task>? watch, CancellationToken cancellation) => Play(turns, responses, [], seed, priors, watch, cancellation);
+
+    private async Task<Bracket> Play(IReadOnlyList<Turn> turns, IReadOnlyList<string> responses, int[] unanswered, ulong seed,
+        IReadOnlyList<double>? priors, Func<Bracket, Task>? watch, CancellationToken cancellation)
     {
         if (responses.Count == 1)
             return Bracket.Of(1, seed);
@@ -128,6 +133,7 @@ internal sealed class ModelClient(IGrainFactory grains, SubmittedModel model, bo
             JudgeModel = model.JudgeId,
             Turns = turns,
             Responses = responses,
+            Unanswered = unanswered,
             Templates = model.JudgeTemplates,
             Seed = Seeds.Derive(seed, "bracket"),
             Cohort = null,

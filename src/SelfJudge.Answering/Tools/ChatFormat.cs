@@ -7,14 +7,16 @@ namespace SelfJudge.Answering.Tools;
 internal sealed class ChatFormat
 {
     private readonly JinjaTemplate? _template;
-    private readonly bool _thinks;
 
     public ChatFormat(IDialogueTemplate? template)
     {
         _template = template as JinjaTemplate;
-        _thinks = _template?.ToJinja(TokenNames.None, null).Contains(ReplyParser.ThoughtClosing, StringComparison.Ordinal) == true;
+        Thoughts = ThoughtMarks.Of(template);
         Tools = _template is null ? null : FindTools();
     }
+
+    /// <summary>Null if the model does not think aloud.</summary>
+    public ThoughtMarks? Thoughts { get; }
 
     /// <summary>Null if the template has no tools, or writes their calls in a format that is not known.</summary>
     public ToolFormat? Tools { get; }
@@ -22,19 +24,13 @@ internal sealed class ChatFormat
     /// <summary>The marks that a parser of its replies must see, even if they are special tokens.</summary>
     public IEnumerable<string> Marks(bool withTools) =>
     [
-        .. _thinks ? new[] { ReplyParser.ThoughtOpening, ReplyParser.ThoughtClosing } : [],
+        .. Thoughts is null ? [] : new[] { Thoughts.Opening, Thoughts.Closing },
         .. withTools ? new[] { Tools!.Opening, Tools.Closing } : [],
     ];
 
     /// <exception cref="InvalidDataException">The template refuses the dialogue.</exception>
-    public Thinking ThinkingAfter(IReadOnlyList<Turn> turns)
-    {
-        if (!_thinks)
-            return Thinking.Never;
-        var isOpen = _template!.Render(turns, TokenNames.None) is [.., { IsControl: true } last]
-            && last.Text.TrimEnd().EndsWith(ReplyParser.ThoughtOpening, StringComparison.Ordinal);
-        return isOpen ? Thinking.Begun : Thinking.Possibly;
-    }
+    public Thinking ThinkingAfter(IReadOnlyList<Turn> turns) =>
+        Thoughts is null ? Thinking.Never : Thoughts.AreOpenAfter(_template!, turns) ? Thinking.Begun : Thinking.Possibly;
 
     // A model writes a call as its template does.
     private ToolFormat? FindTools()

@@ -1,3 +1,5 @@
+using SelfJudge.Preferences.Templates;
+
 namespace SelfJudge.Answering.Tools;
 
 /// <summary>A reply, or what is new of it, by kind.</summary>
@@ -22,15 +24,16 @@ internal sealed record ToolOffer(ToolFormat Format, IReadOnlySet<string> Names, 
 /// Takes one reply apart into thoughts, text and calls of tools as it comes. The result does not depend on where its pieces were cut. Calls
 /// are given when the reply ends; what only looked like one is then text.
 /// </summary>
-internal sealed class ReplyParser(Thinking thinking, ToolOffer? tools)
+internal sealed class ReplyParser(Thinking thinking, ToolOffer? tools, ThoughtMarks? marks = null)
 {
-    public const string ThoughtOpening = "<think>", ThoughtClosing = "</think>";
-
+    private readonly ThoughtMarks _marks = marks ?? ThoughtMarks.Think;
     private Part _part = thinking switch { Thinking.Possibly => Part.Unknown, Thinking.Begun => Part.Thoughts, _ => Part.Text };
     private string _held = "";
     private bool _skipsSpace = thinking == Thinking.Begun, _hasText;
 
     private enum Part { Unknown, Thoughts, Text, Calls }
+
+    private string ThoughtOpening => _marks.Opening + _marks.Label;
 
     public ReplyParts Feed(string piece, bool isLast)
     {
@@ -57,9 +60,9 @@ internal sealed class ReplyParser(Thinking thinking, ToolOffer? tools)
 
     private string Thoughts(bool isLast)
     {
-        var (thoughts, isClosed) = TakeUntil(ThoughtClosing, isLast);
+        var (thoughts, isClosed) = TakeUntil(_marks.Closing, isLast);
         if (isClosed)
-            Pass(ThoughtClosing, Part.Text);
+            Pass(_marks.Closing, Part.Text);
         return thoughts;
     }
 

@@ -14,11 +14,15 @@ namespace SelfJudge.Grains.Prompts;
 internal sealed class PromptFeedback(IGrainFactory grains, string key, PromptRequest request, SampleResponse sampled,
     CancellationToken cancellation)
 {
-    private readonly Candidates _candidates = new(request.Turns, [.. sampled.Completions.Select(c => c.Text)]);
+    private readonly Candidates _candidates = new(request.Turns, [.. sampled.Completions.Select(c => c.JudgedText())]);
+    private readonly int[] _unanswered = Matches.UnansweredOf(sampled.Completions.Select(c => c.Answer));
     private readonly Cohort? _cohort = request.Cohort?.For("judge");
     private IJudge _judge = new RemoteJudge(grains, request.JudgeHost, request.JudgeModel, request.JudgeTemplates);
 
     private string Prompt => request.Turns[^1].Content;
+
+    // The sampled ids are then not what the judge reads.
+    private bool HasThoughts => sampled.Completions.Any(c => c.Answer is not null);
 
     private ulong BracketSeed => Seeds.Derive(request.Seed, "bracket");
 
@@ -59,8 +63,8 @@ internal sealed class PromptFeedback(IGrainFactory grains, string key, PromptReq
 
     private async Task<ComparedCompletions> Accept(IReadOnlyList<double>? priors)
     {
-        var selection = await JudgeFeedback.RejectionSampling(new Matches(_judge, _candidates, priors, _cohort), request.AcceptanceBeta,
-            request.Seed, request.Revision, cancellation);
+        var selection = await JudgeFeedback.RejectionSampling(MatchesOf(priors), request.AcceptanceBeta, request.Seed, request.Revision,
+            cancellation);
         return ComparedCompletions.Of(selection, RequiresAgreement, sampled, Prompt);
     }
 
@@ -68,25 +72,30 @@ internal sealed class PromptFeedback(IGrainFactory grains, string key, PromptReq
     {
         var matches = request.Comparisons == ComparisonStrategy.Bracket
             ? [.. (await Tournament(TripletPattern.Final, priors)).Matches.Select(m => (new Pairing(m.First, m.Second), m.Verdict))]
-            : await JudgeFeedback.Group(new Matches(_judge, _candidates, priors, _cohort), request.Comparisons, cancellation);
+            : await JudgeFeedback.Group(MatchesOf(priors), request.Comparisons, cancellation);
         return ComparedCompletions.Of(matches, RequiresAgreement, sampled, Prompt);
     }
 
     private async Task<ComparedCompletions> Reward(IReadOnlyList<double>? priors)
     {
         var asked = new RewardRequest(request.JudgeModel, request.Turns,
-            [.. sampled.Completions.Select(c => new RewardCandidate(c.Text, c.Finish == FinishReason.Stop, c.Ids))],
-            request.Cohort?.For("reward"), sampled.PromptIds, sampled.Tokenizer);
+            [.. sampled.Completions.Select(c => new RewardCandidate(c.JudgedText(), c.Finish == FinishReason.Stop, c.Ids))],
+            request.Cohort?.For("reward"), sampled.PromptIds, HasThoughts ? null : sampled.Tokenizer);
         return Rewarded(await grains.GetGrain<IJudgeReplicaGrain>(request.JudgeHost).Reward(asked, cancellation), priors);
     }
 
     private ComparedCompletions Rewarded(IReadOnlyList<double> rewards, IReadOnlyList<double>? priors) =>
-        ComparedCompletions.Of(priors is null ? rewards : [.. rewards.Zip(priors, (r, p) => r + p)], [], sampled, Prompt);
+        ComparedCompletions.Of(UnansweredLast(priors is null ? rewards : [.. rewards.Zip(priors, (r, p) => r + p)]), [], sampled, Prompt);
+
+    private List<double> UnansweredLast(IReadOnlyList<double> rewards) =>
+        [.. rewards.Select((reward, i) => _unanswered.Contains(i) ? rewards.Min() - 1 : reward)];
+
+    private Matches MatchesOf(IReadOnlyList<double>? priors) => new(_judge, _candidates, priors, _cohort) { Unanswered = _unanswered };
 
     private async Task<ComparedCompletions> RewardAgainstBlank(IReadOnlyList<double>? priors)
     {
         var (rewards, verdicts) = await JudgeFeedback.AgainstBlank(_judge, _candidates, priors, _cohort, cancellation);
-        return ComparedCompletions.Of(rewards, verdicts, sampled, Prompt);
+        return ComparedCompletions.Of(UnansweredLast(rewards), verdicts, sampled, Prompt);
     }
 
     private Task<Bracket> Tournament(TripletPattern pattern, IReadOnlyList<double>? priors) => _judge is GraderScores
@@ -105,7 +114,8 @@ internal sealed class PromptFeedback(IGrainFactory grains, string key, PromptReq
             Pattern = pattern,
             Priors = priors,
             Revision = request.Revision,
-            Sampled = request.JudgeIsReference ? [.. sampled.Completions.Select(IdsOf)] : null,
+            Sampled = request.JudgeIsReference && !HasThoughts ? [.. sampled.Completions.Select(IdsOf)] : null,
+            Unanswered = _unanswered,
         }, cancellation);
 
     private async Task<IReadOnlyList<double>?> Priors() => request.Prior is not { } prior ? null

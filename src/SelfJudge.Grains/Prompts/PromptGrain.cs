@@ -5,6 +5,7 @@ using Orleans.Serialization;
 using SelfJudge.Abstractions;
 using SelfJudge.Grains.Monitoring;
 using SelfJudge.Preferences.Randomness;
+using SelfJudge.Preferences.Recipes;
 using SelfJudge.Preferences.Sampling;
 using SelfJudge.Runs.Stages;
 
@@ -168,7 +169,12 @@ public sealed partial class PromptGrain(PromptGrainOptions options, Serializer s
         {
             // A second attempt joins no cohort, because the other prompts of the batch may already have their samples.
             var cohort = attempt > 1 ? null : request.Cohort?.For("sample");
-            var asked = new SampleRequest(request.PolicyModel, request.Turns, seeds, request.Sampling, cohort) { Branch = request.Branch };
+            var asked = new SampleRequest(request.PolicyModel, request.Turns, seeds, request.Sampling, cohort)
+            {
+                Branch = request.Branch,
+                // Graders are programs, which may well ask for thoughts, and get the whole text.
+                SeparatesThoughts = !request.JudgeReadsThoughts && GraderSum.Parse(request.JudgeModel) is null,
+            };
             var sampled = await replica.Sample(asked, cancellation);
             if (attempt == options.SampleAttempts || !IsStale(sampled.Completions, request))
                 return sampled;

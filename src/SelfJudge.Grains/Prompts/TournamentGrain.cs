@@ -22,7 +22,10 @@ public sealed class TournamentGrain : Grain, ITournamentGrain, IWatchedTournamen
     public async Task<Bracket> Play(TournamentRequest request, CancellationToken cancellation)
     {
         var matches = new Matches(new RemoteJudge(GrainFactory, request.JudgeHost, request.JudgeModel, request.Templates),
-            CompareRequest.CandidatesOf(request.Turns, request.Responses, request.Sampled), request.Priors, request.Cohort);
+            CompareRequest.CandidatesOf(request.Turns, request.Responses, request.Sampled), request.Priors, request.Cohort)
+        {
+            Unanswered = request.Unanswered ?? [],
+        };
         var key = this.GetPrimaryKeyString();
         var activity = ServiceProvider.GetService<GrainActivity>();
         try

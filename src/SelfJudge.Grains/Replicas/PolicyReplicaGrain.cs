@@ -32,9 +32,13 @@ public sealed class PolicyReplicaGrain(IModelHost host) : Grain, IPolicyReplicaG
         var sampled = await BranchedSampling.Sample(Asked(prompt, request.Seeds, request.Sampling), request.Branch, request.Cohort,
             (asked, cohort) =>
                 HostCalls.WithBackOff(host.Time, () => host.SampleAsync(request.Model, asked, cohort, cancellation), cancellation));
-        return new SampleResponse(prompt,
-            [.. sampled.Select(s => new Completion(s.Ids, s.LogProbs, s.Finish, s.Seed, s.PolicyVersion, encoder.Tokenizer.Decode(s.Ids)))],
-            encoder.Tokenizer.Fingerprint);
+        var answers = request.SeparatesThoughts ? SampledAnswers.Of(encoder, request.Turns) : null;
+        var completions = sampled.Select(s =>
+            new Completion(s.Ids, s.LogProbs, s.Finish, s.Seed, s.PolicyVersion, encoder.Tokenizer.Decode(s.Ids))
+            {
+                Answer = answers?.AnswerOf(s.Ids),
+            });
+        return new SampleResponse(prompt, [.. completions], encoder.Tokenizer.Fingerprint);
     }, cancellation);
 
     public async Task<IReadOnlyList<ReplyPiece>> Reply(ReplyRequest request, CancellationToken cancellation)

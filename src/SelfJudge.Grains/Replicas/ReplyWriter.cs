@@ -14,6 +14,7 @@ internal sealed class ReplyWriter : SampleWatcher
     private readonly Action<ReplyPiece> _write;
     private readonly Draft?[] _drafts;
     private readonly SpelledTokens _spelled;
+    private readonly SampledAnswers? _answers; // null unless a tournament may follow
     private IReadOnlyList<ScoredToken> _scoredPrompt = [];
     private List<ReplyToken>? _echoed; // the same for all samples
 
@@ -27,6 +28,8 @@ internal sealed class ReplyWriter : SampleWatcher
         var (turns, text, ids) = request.Prompt;
         Prompt = ids ?? (turns is null ? encoder.Encode([new(text, IsControl: true)], begin: true)
             : encoder.EncodeBegun(request.CutsPrompt ? encoder.Ending(turns) : turns, text));
+        if (turns is not null && text.Length == 0 && request.Seeds.Count > 1 && request.Steering?.JsonSchema is null)
+            _answers = SampledAnswers.Of(encoder, turns);
         if (request.CutsPrompt)
             Prompt = encoder.Fit(Prompt, request.Sampling.MaxNewTokens);
         // Clients recognise this error by OpenAI's words.
@@ -60,8 +63,11 @@ internal sealed class ReplyWriter : SampleWatcher
         return stop is not null;
     }
 
-    private ReplyEnd End(Draft draft, FinishReason reason) =>
-        new(reason, new ResponseIds(Prompt, [.. draft.Ids]), draft.LogProb) { CachedTokens = CachedTokens };
+    private ReplyEnd End(Draft draft, FinishReason reason) => new(reason, new ResponseIds(Prompt, [.. draft.Ids]), draft.LogProb)
+    {
+        CachedTokens = CachedTokens,
+        Answer = _answers?.AnswerOf(draft.Ids),
+    };
 
     private Draft Begin(int sample)
     {

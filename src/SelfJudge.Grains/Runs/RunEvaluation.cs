@@ -1,5 +1,6 @@
 using SelfJudge.Abstractions;
 using SelfJudge.Preferences.Data;
+using SelfJudge.Preferences.Feedback;
 using SelfJudge.Preferences.Judging;
 using SelfJudge.Preferences.Methods;
 using SelfJudge.Preferences.Randomness;
@@ -132,6 +133,7 @@ internal sealed class RunEvaluation(string runId, RunRequest request, Recipe rec
             Seed = Seeds.Derive(Seeds.Derive(recipe.Seed, "evaluation"), index),
             Cohort = CohortOf(stage, index, model),
             Prior = model.Prior,
+            JudgeReadsThoughts = recipe.JudgeReadsThoughts(),
         };
     }
 
@@ -152,7 +154,8 @@ internal sealed class RunEvaluation(string runId, RunRequest request, Recipe rec
             JudgeHost = ModelOf(models, index).Host,
             JudgeModel = ModelOf(models, index).Id,
             Turns = Prompts[index],
-            Responses = [.. outcome.Completions.Take(n).Select(c => c.Text)],
+            Responses = [.. outcome.Completions.Take(n).Select(c => c.JudgedText())],
+            Unanswered = Matches.UnansweredOf(outcome.Completions.Take(n).Select(c => c.Answer)),
             Templates = Templates(stage),
             Seed = Seeds.Derive(recipe.Seed, index, n),
             Cohort = CohortOf($"{stage}/{n}", index, ModelOf(models, index)),

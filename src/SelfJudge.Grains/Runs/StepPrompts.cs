@@ -62,6 +62,7 @@ internal sealed class StepPrompts(string runId, Recipe recipe, StageRecipe stage
             Comparisons = stage.Grpo.ComparisonStrategy,
             Revision = recipe.Revision,
             Branch = stage.Branch,
+            JudgeReadsThoughts = recipe.JudgeReadsThoughts(),
             JudgeIsReference = grades && stage.Spec.LearnsPreferences && stage.HasReference && host.Feedback == host.Initial,
         };
     }

@@ -10,9 +10,18 @@ namespace SelfJudge.Preferences.Feedback;
 /// <param name="priors">What each completion's likelihood adds to its log-odds, in nats; null if the judge decides alone.</param>
 public sealed class Matches(IJudge judge, Candidates candidates, IReadOnlyList<double>? priors, Cohort? cohort)
 {
+    // Short of 1, so that the log-odds are a number.
+    private const double Sure = 0.999;
+
     private IReadOnlyList<Grade>? _grades;
 
     public IReadOnlyList<string> Texts => candidates.Texts;
+
+    /// <summary>The completions that never left their thoughts. They lose to any other, whatever the judge says.</summary>
+    public IReadOnlyList<int> Unanswered { get; init; } = [];
+
+    /// <summary>The places of such completions, given what each says after its thoughts.</summary>
+    public static int[] UnansweredOf(IEnumerable<string?> answers) => [.. answers.Index().Where(a => a.Item is "").Select(a => a.Index)];
 
     /// <summary>Whether every round must be asked for, even one without pairs: a cohort waits for all its members.</summary>
     public bool IsInCohort => cohort is not null;
@@ -24,7 +33,14 @@ public sealed class Matches(IJudge judge, Candidates candidates, IReadOnlyList<d
         var judgments = _grades is not null ? Judgments.Of(candidates, _grades, asked)
             : await judge.Compare(candidates, asked, round is null ? cohort : cohort?.For(round), cancellation);
         _grades = judgments.Grades;
-        return priors is null ? judgments.Verdicts
-            : [.. judgments.Verdicts.Zip(pairs, (verdict, pair) => verdict.With(priors[pair.First] - priors[pair.Second]))];
+        return [.. judgments.Verdicts.Zip(pairs, Decide)];
     }
+
+    private Verdict Decide(Verdict judged, Pairing pair) => (Unanswered.Contains(pair.First), Unanswered.Contains(pair.Second)) switch
+    {
+        (true, true) => Verdict.Identical,
+        (false, true) => new Verdict(1, 1, 0, Sure, 1 - Sure, []),
+        (true, false) => new Verdict(2, 0, 1, 1 - Sure, Sure, []),
+        _ => priors is null ? judged : judged.With(priors[pair.First] - priors[pair.Second]),
+    };
 }

@@ -30,6 +30,10 @@ public sealed record JudgeRecipe
         + "3.1).")]
     public bool RequireAgreement { get; init; }
 
+    [Setting("Whether a judge or reward model reads the thoughts of a model that thinks aloud. If not, it reads the answer alone, and a "
+        + "sample that never leaves its thoughts loses. The default is false from revision 3 on.")]
+    public bool? ReadsThoughts { get; init; }
+
     [Setting("The most held-out pairs on which the judge or reward model is checked before a stage that samples; 0 skips the check. A "
         + "judge at chance level causes a warning.", AtLeast = 0, AtMost = 1_000_000)]
     public int GatePairs { get; init; } = 200;

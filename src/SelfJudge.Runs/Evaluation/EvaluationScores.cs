@@ -107,8 +107,9 @@ internal sealed class EvaluationScores(Recipe recipe, TrainingData data)
         return WorldGateway.HeldOutPrompts(recipe) ?? [.. data.HeldOutPrompts.Take(recipe.EvaluatedPrompts ?? int.MaxValue)];
     }
 
+    // Graders get the whole text, as they do in training.
     private PolicyScores Score(string name, IEnumerable<Completion> answers) =>
-        WorldGateway.Score(recipe, name, [.. answers.Select(a => a.Text)]);
+        WorldGateway.Score(recipe, name, [.. answers.Select(a => recipe.Judge.Graders.Count > 0 ? a.Text : a.JudgedText())]);
 
     private void Note(string stage, int samples, PolicyScores scores) =>
         _answers.AddRange(Enumerable.Range(0, Prompts.Count)

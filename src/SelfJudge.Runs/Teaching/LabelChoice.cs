@@ -55,11 +55,11 @@ internal sealed class LabelChoice(Recipe recipe, StageRecipe stage)
         var grades = new Dictionary<string, double>();
         foreach (var match in shown.Bracket!.Matches.Where(match => match.Verdict.Judgments.Count > 0))
         {
-            grades[shown.Completions[match.First].Text] = match.Verdict.Judgments.Average(judgment => judgment.GradeFirst!.Value);
-            grades[shown.Completions[match.Second].Text] = match.Verdict.Judgments.Average(judgment => judgment.GradeSecond!.Value);
+            grades[shown.Completions[match.First].JudgedText()] = match.Verdict.Judgments.Average(judgment => judgment.GradeFirst!.Value);
+            grades[shown.Completions[match.Second].JudgedText()] = match.Verdict.Judgments.Average(judgment => judgment.GradeSecond!.Value);
         }
-        return [.. CounterRandom.Permutation(shown.Completions.Count, seed).Select(i => shown.Completions[i]).DistinctBy(c => c.Text)
-            .Where(c => grades.ContainsKey(c.Text)).Take(_teacher.IsPerson ? 2 : int.MaxValue)
-            .Select(c => new AskedSample(c.Text, c.Ids, grades[c.Text]))];
+        return [.. CounterRandom.Permutation(shown.Completions.Count, seed).Select(i => shown.Completions[i])
+            .DistinctBy(c => c.JudgedText()).Where(c => grades.ContainsKey(c.JudgedText())).Take(_teacher.IsPerson ? 2 : int.MaxValue)
+            .Select(c => new AskedSample(c.JudgedText(), c.Ids, grades[c.JudgedText()]))];
     }
 }

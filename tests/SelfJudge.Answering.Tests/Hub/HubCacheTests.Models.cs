@@ -51,7 +51,7 @@ public sealed partial class HubCacheTests
     }
 
     [Theory]
-    [InlineData("config.json", """{"model_type": "qwen3_5"}""", "model_type is qwen3_5")]
+    [InlineData("config.json", """{"model_type": "mamba"}""", "model_type is mamba")]
     [InlineData("tokenizer.json", "[]", "tokenizer.json: not a JSON object")]
     [InlineData("adapter_config.json", """{"peft_type": "IA3"}""", "peft_type is IA3")]
     public async Task A_model_that_cannot_be_read_is_refused_before_its_weights(string file, string content, string message)

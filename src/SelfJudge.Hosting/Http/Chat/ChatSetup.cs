@@ -87,7 +87,7 @@ internal sealed class ChatSetup
     }
 
     /// <summary>For one reply.</summary>
-    public ReplyParser NewParser() => new(_thinking, _offer);
+    public ReplyParser NewParser() => new(_thinking, _offer, _format.Thoughts);
 
     private static JsonObject VariablesOf(JsonElement? given)
     {

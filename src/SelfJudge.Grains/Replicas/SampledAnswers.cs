@@ -1,0 +1,36 @@
+using System.Text;
+using SelfJudge.Modeling.Tokenizers;
+using SelfJudge.Preferences.Templates;
+
+namespace SelfJudge.Grains.Replicas;
+
+/// <summary>Finds what the samples of one dialogue say after their thoughts.</summary>
+internal sealed class SampledAnswers
+{
+    private readonly TextTokenizer _tokenizer;
+    private readonly ThoughtMarks _marks;
+    private readonly bool _areOpen;
+
+    // A sample's text lacks special tokens, and the marks may be such.
+    private readonly Dictionary<int, string> _special;
+
+    private SampledAnswers(PromptEncoder encoder, IReadOnlyList<Turn> turns, ThoughtMarks marks)
+    {
+        (_tokenizer, _marks, _areOpen) = (encoder.Tokenizer, marks, marks.AreOpenAfter(encoder.Dialogue, turns));
+        _special = new[] { marks.Opening, marks.Closing }.Where(_tokenizer.SpecialTokens.ContainsKey)
+            .ToDictionary(mark => _tokenizer.SpecialTokens[mark]);
+    }
+
+    /// <summary>Null for a model that does not think aloud.</summary>
+    public static SampledAnswers? Of(PromptEncoder encoder, IReadOnlyList<Turn> turns) =>
+        ThoughtMarks.Of(encoder.Dialogue) is { } marks ? new(encoder, turns, marks) : null;
+
+    /// <summary>As <see cref="ThoughtMarks.AnswerOf"/>.</summary>
+    public string? AnswerOf(IEnumerable<int> ids)
+    {
+        var (decoder, text) = (new StreamingDecoder(_tokenizer), new StringBuilder());
+        foreach (var id in ids)
+            text.Append(decoder.Feed(id)).Append(_special.GetValueOrDefault(id));
+        return _marks.AnswerOf(text.Append(decoder.Finish()).ToString(), _areOpen);
+    }
+}
