@@ -24,6 +24,8 @@ Benchmark[] benchmarks =
     new(RealTypes.Name, "a published model by the type of its weights", bench => RealTypes.Measure(bench, modelFolder!)),
     new(EightBits.Name, "a published model in eight bits against float32 and llama.cpp", bench => EightBits.Measure(bench, modelFolder!)),
     new(SharedPasses.Name, "a training step that two cores compute together", _ => SharedPasses.Measure(modelFolder!)),
+    new(WholeStep.Name, "a step of Self-Judge against transformers and PEFT", _ => WholeStep.Measure(modelFolder!, interpreter)),
+    new(Families.Name, "models with a recurrent state against transformers and PEFT", bench => Families.Measure(bench, interpreter)),
     new(Pages.Name, "a run while pages follow it, and the page of a large run", Pages.Measure),
     new(Serving.Name, "requests over HTTP against the model host alone, or with --model against llama-server",
         bench => modelFolder is null ? Serving.Measure(bench)
@@ -32,13 +34,14 @@ Benchmark[] benchmarks =
     new(Soak.Name, "memory over a long run", _ => Soak.Measure(soakSteps)),
 ];
 
-string[] needingModel = [RealModel.Name, RealTypes.Name, EightBits.Name, SharedPasses.Name];
+string[] needingModel = [RealModel.Name, RealTypes.Name, EightBits.Name, SharedPasses.Name, WholeStep.Name];
+string[] needingTransformers = [WholeStep.Name, Families.Name];
 var only = new Option<string[]>(
     "--only")
 {
     Description =
     $"Runs these benchmarks alone; {Soak.Name}, {Scale.Name}, {Pages.Name} and {Serving.Name}, which are long, and "
-        + $"{AgainstPyTorch.Name}, which needs PyTorch, run only so.",
+        + $"{AgainstPyTorch.Name} and {Families.Name}, which need PyTorch, run only so.",
     AllowMultipleArgumentsPerToken = true
 };
 only.AcceptOnlyFromAmong([.. benchmarks.Select(b => b.Name)]);
@@ -56,7 +59,7 @@ steps.Validators.Add(result =>
 });
 var python = new Option<string>("--python")
 {
-    Description = $"The interpreter, with PyTorch, of {AgainstPyTorch.Name} and {Gpu.Name}.",
+    Description = $"The interpreter, with PyTorch, of {AgainstPyTorch.Name}, {WholeStep.Name}, {Families.Name} and {Gpu.Name}.",
     DefaultValueFactory = _ => interpreter
 };
 var prompts = new Option<int>("--prompts")
@@ -98,7 +101,7 @@ root.SetAction(async (parse, cancellation) =>
     string[] names = [.. parse.GetValue(only) ?? [], .. parse.GetValue(gpu) || rehearses ? [Gpu.Name] : Array.Empty<string>()];
     var chosen = names.Length > 0 ? benchmarks.Where(b => names.Contains(b.Name))
         : benchmarks.Where(b => b.Name is not (Soak.Name or Scale.Name or Pages.Name or Serving.Name or AgainstPyTorch.Name
-            or Gpu.Name) && !needingModel.Contains(b.Name));
+            or Gpu.Name or Families.Name) && !needingModel.Contains(b.Name));
     (modelFolder, ggufFile) = (parse.GetValue(model)?.FullName, parse.GetValue(gguf)?.FullName);
     llamaServer = parse.GetValue(peer)?.FullName;
     try
@@ -109,6 +112,8 @@ root.SetAction(async (parse, cancellation) =>
             throw new NotAvailableException($"{real.Name} needs --model FOLDER");
         if (chosen.Any(b => b.Name == AgainstPyTorch.Name))
             await AgainstPyTorch.Check(interpreter);
+        if (chosen.Any(b => needingTransformers.Contains(b.Name)))
+            (await TransformersProcess.Start(interpreter, 1)).Dispose();
     }
     catch (NotAvailableException e)
     {
