@@ -28,6 +28,9 @@ internal sealed partial class HostWatch(IModelHost host, IGrainFactory grains, I
     /// <summary>Ends when the device hangs for the first time.</summary>
     public Task Hung => _hung.Task;
 
+    /// <summary>How the device has failed; null if it has not, and only makes no progress.</summary>
+    public string? Failure => host.Status.Failure;
+
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         using var looks = new PeriodicTimer(Period, time);

@@ -168,6 +168,8 @@ public sealed class SelfJudgeServer : IAsyncDisposable
     /// <summary>Ends when the device of the model host hangs, which only the end of the process helps. Null without a model host.</summary>
     public Task? DeviceHung => _app.Services.GetService<HostWatch>()?.Hung;
 
+    internal string? DeviceFailure => _app.Services.GetService<HostWatch>()?.Failure;
+
     /// <summary>Ends when the cluster's membership is lost, and this silo has to start anew. Null for a first silo.</summary>
     public Task? Forgotten => _app.Services.GetService<MembershipWatch>()?.Forgotten;
 

@@ -96,7 +96,8 @@ internal sealed class SiloCommand
         if (first != stopped)
         {
             await Console.Error.WriteLineAsync(first == hung
-                ? $"the device of model host {server.Options.ModelHost!.Name} hangs: this silo ends, and others do its work"
+                ? server.DeviceFailure is { } failure ? $"{failure}. This silo ends, and others do its work"
+                    : $"the device of model host {server.Options.ModelHost!.Name} hangs: this silo ends, and others do its work"
                 : WhyForgotten(server.Options));
             Termination.EndNow(CommandLineProgram.Failed);
         }
