@@ -19,10 +19,10 @@ internal static partial class RecipeReference
         var schema = JsonNode.Parse(RecipeSchema.Render())!;
         var page = new StringBuilder();
         page.Append("# Recipe keys\n\n").Append(Markdown.Generated).Append("""
-            A recipe is a YAML file. An unknown key, a value out of range, or a key that the stage's method does not have is refused
-            with its line number before anything runs. `selfjudge recipes explain KEY` describes a key, and `selfjudge recipes schema`
-            prints a JSON schema for editors. `--set stages.NAME.learning_rate=1e-4` overrides a key. Table and section numbers refer
-            to the Self-Judge paper.
+            A recipe is a YAML file. A key that the stage's method does not use gets a warning. An unknown key or a value out of range
+            is refused with its line number before anything runs. `selfjudge recipes explain KEY` describes a key, and
+            `selfjudge recipes schema` prints a JSON schema for editors. `--set stages.NAME.learning_rate=1e-4` overrides a key.
+            Table and section numbers refer to the Self-Judge paper.
 
             ## Methods
 

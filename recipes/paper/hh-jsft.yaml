@@ -32,7 +32,7 @@ stages:
     warmup: 0.03
     loss_weights: {per_token: true}   # cross-entropy over the union: every answer and judge token weighs the same
     # The paper trains all weights (A.3), the authors' scripts an adapter, with a dropout of 0.1 on its input, which is not
-    # implemented here. All weights (--set stages.JSFT.adapter=null) need one GPU with 130 GB.
+    # implemented here. All weights (--set stages.JSFT.adapter=null) fit one GPU of 80 GB with mixed_precision and offload.
     adapter: {r: 8, alpha: 16, targets: [q_proj, v_proj]}
     # This only saves memory: a step of 128 sequences accumulates gradients over batches of this many tokens.
     optimizer: {beta1: 0.9, beta2: 0.999, weight_decay: 0, clip_norm: 1.0, max_tokens_per_batch: 4096, gradient_checkpointing: true}

@@ -3,8 +3,10 @@
 #include <c10/core/Allocator.h>
 #include <cstdlib>
 #include <cstring>
+#include <fstream>
 #include <map>
 #include <mutex>
+#include <string>
 
 namespace stand_in {
 
@@ -54,8 +56,38 @@ struct CardMemory : Memory {
   c10::DataPtr allocate(size_t bytes) override {
     static const char* limit = std::getenv("STAND_IN_LIMIT");
     void* block = take(bytes, limit ? std::atoll(limit) : SIZE_MAX);
-    return {block, block, [](void* freed) { get().give_back(freed); }, c10::Device(c10::kCUDA, current_card)};
+    count(block, bytes);
+    return {block, block, [](void* freed) { get().forget(freed); }, c10::Device(c10::kCUDA, current_card)};
   }
+
+ private:
+  void count(const void* block, size_t bytes) {
+    static const char* report = std::getenv("STAND_IN_PEAK");
+    std::lock_guard guard(counting_);
+    blocks_[block] = {current_card, bytes};
+    auto& card = cards_[current_card];
+    card.used += bytes;
+    if (card.used <= card.peak) return;
+    card.peak = card.used;
+    if (report) std::ofstream(std::string(report) + std::to_string(current_card)) << card.peak << '\n';
+  }
+
+  void forget(void* block) {
+    {
+      std::lock_guard guard(counting_);
+      auto [card, bytes] = blocks_.extract(block).mapped();
+      cards_[card].used -= bytes;
+    }
+    give_back(block);
+  }
+
+  struct Card {
+    size_t used = 0, peak = 0;
+  };
+
+  std::mutex counting_;
+  std::map<const void*, std::pair<c10::DeviceIndex, size_t>> blocks_;
+  std::map<c10::DeviceIndex, Card> cards_;
 };
 
 struct PinnedMemory : Memory {

@@ -9,6 +9,7 @@ sampling: {max_new_tokens: 9}
 stages:
   - {name: JSFT, method: jsft, steps: 1, policy_examples: 4, judge_pairs: 2, learning_rate: 1e-4, evaluate: false, optimizer: {share_prefixes: true}}
   - {name: RM, method: rm, from: JSFT, steps: 1, prompts: 4, learning_rate: 1e-4, evaluate: false}
+  - {name: Mixed, method: rm, from: JSFT, steps: 1, prompts: 4, learning_rate: 1e-4, evaluate: false, optimizer: {mixed_precision: true, devices: 2}}
   - {name: PPO, method: ppo, from: JSFT, reward: RM, steps: 1, prompts: 2, samples: 2, learning_rate: 1e-4, evaluate: false}
   - {name: GRPO, method: grpo, from: JSFT, steps: 1, prompts: 2, samples: 4, learning_rate: 1e-4, evaluate: false}
   - name: Self-Judge

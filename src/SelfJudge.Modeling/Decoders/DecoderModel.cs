@@ -26,6 +26,9 @@ public sealed class DecoderModel(DecoderWeights weights, LoraAdapter? adapter, I
     /// none.</summary>
     public Tensor? Score => Adapter?.Score ?? Weights.Score;
 
+    /// <summary>What training changes: the adapter where there is one, else all weights.</summary>
+    internal FlatBuffer Trained => Adapter?.Buffer ?? Weights.Buffer;
+
     /// <summary>Whether it decodes by <see cref="ScriptOfStep"/>.</summary>
     internal bool DecodesByScript => Kernels.AreForGpu && Layer.HaveScripts(Config);
 

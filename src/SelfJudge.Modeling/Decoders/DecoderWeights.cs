@@ -129,11 +129,13 @@ public sealed class DecoderWeights : IDisposable
     }
 
     /// <summary>A float32 copy with a scalar head, which is zero where this has none: every score begins at 0.</summary>
-    public DecoderWeights CloneWithScalarHead()
+    public DecoderWeights CloneWithScalarHead() => CloneWithScalarHead(ScalarType.Float32);
+
+    internal DecoderWeights CloneWithScalarHead(ScalarType type)
     {
         if (Config.ScalarHead)
-            return Clone(ScalarType.Float32);
-        var copy = new DecoderWeights(Config with { ScalarHead = true }, Buffer.Flat.device);
+            return Clone(type);
+        var copy = new DecoderWeights(Config with { ScalarHead = true }, Buffer.Flat.device, type);
         using var scope = Ops.Scope();
         Ops.CopyInto(copy.Buffer.Flat.narrow(0, 0, Buffer.Layout.Size), Whole); // the head is the layout's last
         return copy;

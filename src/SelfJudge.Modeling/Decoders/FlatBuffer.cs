@@ -110,6 +110,16 @@ public sealed class FlatBuffer : IDisposable
         }
     }
 
+    /// <summary>Sets all elements from a buffer of the same layout, on any device and of any type, a block at a time.</summary>
+    internal void CopyFrom(FlatBuffer source)
+    {
+        foreach (var (start, length) in Ops.Blocks(Layout.Size))
+        {
+            using var scope = Ops.Scope();
+            Ops.CopyInto(Flat.narrow(0, start, length), source.Flat.narrow(0, start, length));
+        }
+    }
+
     public void Dispose()
     {
         foreach (var view in _views)

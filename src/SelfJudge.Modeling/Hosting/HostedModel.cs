@@ -67,7 +67,7 @@ internal sealed class HostedModel : IDisposable
     public SharedWeights Weights => _weights;
 
     /// <summary>What training changes: the adapter where there is one, else all weights.</summary>
-    public FlatBuffer Trained => _adapter?.Buffer ?? Model.Weights.Buffer;
+    public FlatBuffer Trained => Model.Trained;
 
     /// <summary>Whether its scalar head is a value head, which is part of its training and not of the model.</summary>
     public bool HasValueHead { get; init; }

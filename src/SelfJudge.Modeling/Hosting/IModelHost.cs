@@ -170,6 +170,9 @@ public sealed record TrainingSpec(string Policy, string From, string? Reference,
 
     /// <summary>What a replica minimises that computes a part of a step's gradient.</summary>
     public PreferenceLoss Loss { get; init; } = new();
+
+    /// <summary>Whether a GPU unloads <see cref="From"/> once it has copied all weights from it.</summary>
+    public bool UnloadsStart { get; init; }
 }
 
 /// <summary>What training changes of a model: its adapter where it has one, else all of it.</summary>

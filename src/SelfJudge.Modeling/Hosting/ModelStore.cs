@@ -38,11 +38,10 @@ internal sealed class ModelStore(ModelHostOptions options, HostDevice device, Ti
         ?? (device.IsCpu ? SystemMemory.Available : Math.Max(0, (device.Bytes ?? long.MaxValue) - HeldBytes)) / 2 ?? long.MaxValue,
         device.Workers);
 
-    // A card's own count of free memory would leave out what LibTorch's allocator keeps for reuse. What is trained has a gradient and
-    // AdamW's two moments beside it.
+    // A card's own count of free memory would leave out what LibTorch's allocator keeps for reuse.
     private long HeldBytes => Models.Select(m => m.Model.Weights.Buffer).Distinct().Sum(BytesOf)
         + Models.Sum(m => (m.Model.Adapter is { } adapter ? BytesOf(adapter.Buffer) : 0)
-            + (m.Training is null ? 0 : 3 * BytesOf(m.Trained)));
+            + (m.Training is { } spec ? PolicyTrainer.BytesOnDevice(m.Model, spec.Optimizer) : 0));
 
     /// <summary>The loaded model of an id.</summary>
     /// <exception cref="UnknownModelException">There is none.</exception>
@@ -76,6 +75,8 @@ internal sealed class ModelStore(ModelHostOptions options, HostDevice device, Ti
         Unload(spec.Policy);
         var policy = NewPolicy(spec, from).Within(from.Encoder.MaxLength, from.MaxActiveSequences);
         policy.Training = spec;
+        if (spec.UnloadsStart && !device.IsCpu && policy.Model.Adapter is null)
+            Unload(spec.From);
         return _models[spec.Policy] = policy;
     }
 
@@ -88,7 +89,7 @@ internal sealed class ModelStore(ModelHostOptions options, HostDevice device, Ti
     {
         trained.Version = 0;
         var isWhole = trained.Model.Adapter is null;
-        if (TryFind(trained.Id) != trained || !trained.HasValueHead && (!isWhole || device.FrozenType == ScalarType.Float32))
+        if (TryFind(trained.Id) != trained || !trained.HasValueHead && (!isWhole || device.FrozenType == trained.Model.Weights.Type))
             return;
         var weights = isWhole ? new SharedWeights(Frozen(trained)) : trained.Weights;
         var adapter = trained.Model.Adapter is { } own ? WithoutHead(own) : null;
@@ -229,7 +230,8 @@ internal sealed class ModelStore(ModelHostOptions options, HostDevice device, Ti
         var withHead = spec.Head != ScalarHead.None;
         if (spec.Lora is null && from.Model.Adapter is null)
         {
-            var whole = withHead ? from.Model.Weights.CloneWithScalarHead() : from.Model.Weights.Clone(ScalarType.Float32);
+            var type = spec.Optimizer.MixedPrecision && !device.IsCpu ? device.FrozenType : ScalarType.Float32;
+            var whole = withHead ? from.Model.Weights.CloneWithScalarHead(type) : from.Model.Weights.Clone(type);
             return NewModel(spec.Policy, new SharedWeights(whole), null, tokenizer, dialogue, spec.Head);
         }
         if (withHead && spec.Lora is null && from.Model.Score is null)

@@ -35,6 +35,7 @@ internal sealed class PolicyTraining(ModelHost host, HostedModel policy, SharedW
     public Task RestoreAsync(TrainingSnapshot snapshot) => host.RunExclusive(policy.Id, () =>
     {
         trainer.Trained.CopyFrom(snapshot.Weights);
+        trainer.Publish();
         trainer.Mean.CopyFrom(snapshot.Mean);
         trainer.Variance.CopyFrom(snapshot.Variance);
         trainer.Steps = snapshot.OptimizerSteps;

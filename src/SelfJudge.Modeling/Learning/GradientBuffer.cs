@@ -4,11 +4,12 @@ using static TorchSharp.torch;
 
 namespace SelfJudge.Modeling.Learning;
 
-/// <summary>A worker's gradient of what is trained of a model: of its adapter if it has one, else of its base weights.</summary>
+/// <summary>A worker's gradient of what is trained of a model: of its adapter if it has one, else of its base weights. It is
+/// float32, whatever they are.</summary>
 internal sealed class GradientBuffer(DecoderModel model) : IDisposable
 {
     /// <summary>Of the base weights; null where they are frozen.</summary>
-    public DecoderWeights? Base { get; } = model.Adapter is null ? model.Weights.NewLike() : null;
+    public DecoderWeights? Base { get; } = model.Adapter is null ? new(model.Config, model.Weights.Buffer.Flat.device) : null;
 
     /// <summary>Of the adapter; null where there is none.</summary>
     public LoraAdapter? Adapter { get; } = model.Adapter?.NewLike();

@@ -15,6 +15,15 @@ public sealed record OptimizerOptions(double Beta1 = 0.9, double Beta2 = 0.999, 
     /// <summary>A CPU's workers pass each batch together, into one gradient. No bit then depends on their number.</summary>
     public bool SharePasses { get; init; }
 
+    /// <summary>A GPU that trains all weights computes in the type of frozen weights, and updates float32 master weights.</summary>
+    public bool MixedPrecision { get; init; }
+
+    /// <summary>A GPU that trains all weights leaves master weights, moments and the update to the host's memory and processor.</summary>
+    public bool Offload { get; init; }
+
+    /// <summary>The most GPUs among which a step's items are divided, from the policy's own on.</summary>
+    public int Devices { get; init; } = 1;
+
     /// <summary>Computes the logits again for the backward pass even if the head is frozen, as version 0.1.0 did. It is slower, and only
     /// rounding differs.</summary>
     public bool RecomputeLogits { get; init; }

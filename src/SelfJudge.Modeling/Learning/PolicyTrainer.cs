@@ -1,6 +1,9 @@
 using SelfJudge.Modeling.Decoders;
 using SelfJudge.Modeling.Kernels;
+using SelfJudge.Modeling.Kernels.Cpu;
+using SelfJudge.Modeling.Tensors;
 using SelfJudge.Modeling.Workers;
+using static TorchSharp.torch;
 
 namespace SelfJudge.Modeling.Learning;
 
@@ -13,16 +16,22 @@ public sealed class PolicyTrainer : IDisposable
     private readonly bool _hasReference;
     private readonly OptimizerOptions _options;
     private readonly IReadOnlyList<(long Start, long Length)> _decayRanges;
+    private readonly WorkerPool? _hostThreads;
 
     /// <param name="reference">What objectives compare with; null where none needs it.</param>
     public PolicyTrainer(DecoderModel policy, DecoderModel? reference, WorkerPool workers, OptimizerOptions options)
     {
-        if (policy.Adapter is null && (policy.Weights.IsNarrow || policy.Weights.IsQuantized))
+        var isMixed = options.MixedPrecision && policy.Kernels.AreForGpu;
+        if (policy.Adapter is null && (policy.Weights.IsNarrow && !isMixed || policy.Weights.IsQuantized))
             throw new ArgumentException("weights held in fewer bits than float32 cannot be trained: "
                 + "steps are smaller than their rounding");
         (_policy, _hasReference, _options) = (policy, reference is not null, options);
         Gradients = new WorkerPasses(policy, reference, workers, options);
-        Trained = policy.Adapter?.Buffer ?? policy.Weights.Buffer;
+        _hostThreads = Offloads(policy, options) ? new WorkerPool(Environment.ProcessorCount) : null;
+        Trained = _hostThreads is not null ? new(policy.Trained.Layout, Ops.Cpu)
+            : IsNarrow(policy) ? new(policy.Trained.Layout, policy.Trained.Flat.device) : policy.Trained;
+        if (HasMasters)
+            Trained.CopyFrom(policy.Trained);
         Mean = Trained.NewLike();
         Variance = Trained.NewLike();
         _decayRanges = Trained.Layout.DecayRanges();
@@ -31,7 +40,7 @@ public sealed class PolicyTrainer : IDisposable
     /// <summary>By which gradients are computed.</summary>
     internal WorkerPasses Gradients { get; }
 
-    /// <summary>The parameters that steps change.</summary>
+    /// <summary>The parameters that steps change: the policy's own, or the float32 master weights that those are copied from.</summary>
     public FlatBuffer Trained { get; }
 
     /// <summary>Adam's first moment.</summary>
@@ -42,6 +51,19 @@ public sealed class PolicyTrainer : IDisposable
 
     /// <summary>Updates made so far, which Adam's bias correction counts.</summary>
     public long Steps { get; set; }
+
+    private bool HasMasters => Trained != _policy.Trained;
+
+    /// <summary>What training takes on the policy's device beside the policy: a gradient, moments and master weights.</summary>
+    internal static long BytesOnDevice(DecoderModel policy, OptimizerOptions options) =>
+        sizeof(float) * policy.Trained.Layout.Size * (Offloads(policy, options) ? 1 : IsNarrow(policy) ? 4 : 3);
+
+    /// <summary>Gives the policy what <see cref="Trained"/> holds now.</summary>
+    internal void Publish()
+    {
+        if (HasMasters)
+            _policy.Trained.CopyFrom(Trained);
+    }
 
     /// <summary>One step on an objective: an update, or as many as the objective makes of it.</summary>
     /// <exception cref="InvalidOperationException">The objective needs a reference or a scalar head, and there is none.</exception>
@@ -60,7 +82,15 @@ public sealed class PolicyTrainer : IDisposable
         Gradients.Dispose();
         Mean.Dispose();
         Variance.Dispose();
+        _hostThreads?.Dispose();
+        if (HasMasters)
+            Trained.Dispose();
     }
+
+    private static bool IsNarrow(DecoderModel policy) => policy is { Adapter: null, Weights.IsNarrow: true };
+
+    private static bool Offloads(DecoderModel policy, OptimizerOptions options) =>
+        options.Offload && policy is { Adapter: null, Kernels.AreForGpu: true };
 
     // Whatever is not finite would be in the weights for good: it is found before they change.
     private double Apply(double loss, double learningRate)
@@ -79,10 +109,25 @@ public sealed class PolicyTrainer : IDisposable
         var (beta1, beta2, epsilon, decay) = ((float)_options.Beta1, (float)_options.Beta2, (float)_options.Epsilon,
             (float)_options.WeightDecay);
         var step = new AdamWStep(++Steps, (float)learningRate, beta1, beta2, epsilon, decay, (float)scale, _decayRanges);
-        Gradients.ForEachStretch((_, at, stretch) => _policy.Kernels.AdamW(stretch(Trained), stretch(Gradients.Gradient), stretch(Mean),
-            stretch(Variance), step.Within(at.Start, at.Length)));
+        if (_hostThreads is not null)
+            UpdateOnHost(_hostThreads, step);
+        else
+            Gradients.ForEachStretch((_, at, stretch) => _policy.Kernels.AdamW(stretch(Trained), stretch(Gradients.Gradient), stretch(Mean),
+                stretch(Variance), step.Within(at.Start, at.Length)));
+        Publish();
         return norm;
     }
+
+    private void UpdateOnHost(WorkerPool threads, AdamWStep step) => threads.Run(thread =>
+    {
+        foreach (var (start, length) in Ops.Blocks(Trained.Layout.Size).Where((_, block) => block % threads.Count == thread))
+        {
+            using var scope = Ops.Scope();
+            Tensor Block(FlatBuffer buffer) => buffer.Flat.narrow(0, start, length);
+            CpuKernels.Instance.AdamW(Block(Trained), Ops.ToHost(Block(Gradients.Gradient)), Block(Mean), Block(Variance),
+                step.Within(start, length));
+        }
+    });
 
     private sealed class Passes(PolicyTrainer trainer, double learningRate) : IPasses
     {

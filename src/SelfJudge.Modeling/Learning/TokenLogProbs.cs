@@ -52,8 +52,8 @@ public static class TokenLogProbs
             if (slope is not null)
                 Ops.MultiplyInto(logits, slope);
             Ops.AddRowsInto(dHidden, index, model.LogitsBackward(logits));
-            if (@base is not null)
-                model.Kernels.AddWeightGradient(@base.Head.Weight, logits, selected);
+            if (@base is not null && model.Kernels.ActivationType(model.Weights.Type) is var type)
+                model.Kernels.AddWeightGradient(@base.Head.Weight, Ops.To(logits, type), Ops.To(selected, type));
         }
         return (result, dHidden);
     }

@@ -9,7 +9,8 @@ namespace SelfJudge.Modeling.Learning;
 /// <summary>
 /// The passes of batches through a policy and its reference. Each worker passes its share forward and backward into a gradient buffer of
 /// its own; the buffers are added in a fixed order, so that the result depends on the batch and the number of workers, never on timing.
-/// With <see cref="OptimizerOptions.SharePasses"/> they are one team instead, which has one share and one buffer.
+/// With <see cref="OptimizerOptions.SharePasses"/> they are one team instead, which has one share and one buffer. With
+/// <see cref="OptimizerOptions.Devices"/> each share has a GPU, a thread and a <see cref="DeviceReplica"/> of its own.
 /// </summary>
 internal sealed class WorkerPasses : IDisposable
 {
@@ -23,7 +24,9 @@ internal sealed class WorkerPasses : IDisposable
     private readonly DecoderModel? _reference;
     private readonly WorkerPool _workers;
     private readonly OptimizerOptions _options;
-    private readonly GradientBuffer[] _gradients; // by share
+    private readonly List<GradientBuffer> _gradients = []; // by share
+    private readonly List<DeviceReplica> _replicas = []; // of the shares after the first
+    private readonly WorkerPool? _deviceThreads;
     private readonly KernelTeam? _team;
 
     /// <param name="reference">What objectives compare with; null where none needs it.</param>
@@ -31,7 +34,19 @@ internal sealed class WorkerPasses : IDisposable
     {
         (_policy, _reference, _workers, _options) = (policy, reference, workers, options);
         _team = options.SharePasses && !policy.Kernels.AreForGpu ? new KernelTeam(workers.Count, workers.Run) : null;
-        _gradients = [.. Enumerable.Range(0, _team is null ? workers.Count : 1).Select(_ => new GradientBuffer(policy))];
+        try
+        {
+            foreach (var device in policy.Kernels.AreForGpu ? Ops.DevicesFrom(policy.Trained.Flat.device, options.Devices)[1..] : [])
+                _replicas.Add(new DeviceReplica(policy, reference, device));
+            _deviceThreads = _replicas.Count > 0 ? new WorkerPool(1 + _replicas.Count) : null;
+            for (var share = 0; share < (_team is null ? (_deviceThreads ?? workers).Count : 1); share++)
+                _gradients.Add(new GradientBuffer(ReplicaOf(share)?.Policy ?? policy));
+        }
+        catch
+        {
+            Dispose();
+            throw;
+        }
     }
 
     /// <summary>Where <see cref="Sum"/> leaves the gradient of all workers.</summary>
@@ -44,9 +59,9 @@ internal sealed class WorkerPasses : IDisposable
     /// <param name="takesGradients">Whether each worker's gradient is computed, from 0 on.</param>
     public void ForEachBatch(IReadOnlyList<int> lengths, bool takesGradients, Action<int[], BatchPass> body)
     {
-        var shares = WorkShares.Balance(lengths, _gradients.Length);
+        var shares = WorkShares.Balance(lengths, _gradients.Count);
         if (_team is null)
-            _workers.Run(Pass);
+            (_deviceThreads ?? _workers).Run(Pass);
         else
             _team.Run(() => Pass(0));
 
@@ -54,10 +69,13 @@ internal sealed class WorkerPasses : IDisposable
         {
             var gradient = takesGradients ? _gradients[worker] : null;
             gradient?.Clear();
+            var replica = ReplicaOf(worker);
+            replica?.Refresh();
+            var (policy, reference) = replica is null ? (_policy, _reference) : (replica.Policy, replica.Reference);
             foreach (var batch in WorkShares.Batches(shares[worker], i => lengths[i], _options.MaxTokensPerBatch))
             {
                 using var scope = Ops.Scope();
-                body(batch, new BatchPass(_policy, _reference, gradient, _options.GradientCheckpointing)
+                body(batch, new BatchPass(policy, reference, gradient, _options.GradientCheckpointing)
                 {
                     SharesPrefixes = _options.SharePrefixes,
                     RecomputesLogits = _options.RecomputeLogits,
@@ -71,7 +89,10 @@ internal sealed class WorkerPasses : IDisposable
     {
         var sum = stretch(Gradient);
         foreach (var other in _gradients.Skip(1))
-            Ops.AddInto(sum, stretch(other.Buffer));
+            if (_replicas.Count == 0)
+                Ops.AddInto(sum, stretch(other.Buffer));
+            else
+                AddFromOtherDevice(sum, stretch(other.Buffer));
     });
 
     /// <summary>Gives each stretch of the flat buffers to one worker.</summary>
@@ -88,8 +109,23 @@ internal sealed class WorkerPasses : IDisposable
 
     public void Dispose()
     {
-        foreach (var gradient in _gradients)
-            gradient.Dispose();
+        _deviceThreads?.Dispose();
+        foreach (var held in _gradients.Concat<IDisposable>(_replicas))
+            held.Dispose();
+    }
+
+    private DeviceReplica? ReplicaOf(int share) => _replicas.ElementAtOrDefault(share - 1);
+
+    // A block at a time, because a whole second gradient may not fit.
+    private static void AddFromOtherDevice(Tensor sum, Tensor other)
+    {
+        foreach (var (start, length) in Ops.Blocks(sum.NumberOfElements))
+        {
+            using var scope = Ops.Scope();
+            var block = Ops.Empty(sum.device, sum.dtype, length);
+            Ops.CopyInto(block, other.narrow(0, start, length));
+            Ops.AddInto(sum.narrow(0, start, length), block);
+        }
     }
 
     private (long Start, long Length) Stretch(int index)

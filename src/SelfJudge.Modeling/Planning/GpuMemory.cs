@@ -15,8 +15,8 @@ internal sealed class GpuMemory(StageLoad load)
 
     private DecoderConfig Config => load.Config;
 
-    // Activations have the type of the weights, and weights that are trained are float32.
-    private int ElementBytes => load.Lora is null ? ModelMemory.FloatBytes : load.FrozenBytes;
+    // Activations have the type of the weights.
+    private int ElementBytes => load.Lora is null ? load.WorkingBytes : load.FrozenBytes;
 
     // The padded copies that attention reads and writes, per token and layer.
     private long Padded => Config.GlobalHeads.RowWidth + Config.GlobalHeads.QueryWidth;

@@ -14,7 +14,7 @@ public sealed record StageLoad
     /// <summary>The adapter that is trained; null where all weights are.</summary>
     public LoraConfig? Lora { get; init; }
 
-    /// <summary>Bytes of an element of the frozen base weights: 4 for float32, 2 for bfloat16. What is trained is float32.</summary>
+    /// <summary>Bytes of an element of the frozen base weights: 4 for float32, 2 for bfloat16.</summary>
     public int FrozenBytes { get; init; } = 4;
 
     /// <summary>Whether frozen matrices have a copy in eight bits.</summary>
@@ -33,6 +33,15 @@ public sealed record StageLoad
     public bool SharePasses { get; init; }
 
     public bool GradientCheckpointing { get; init; }
+
+    /// <summary>Whether a GPU trains all weights in the type of frozen ones, with float32 master weights.</summary>
+    public bool MixedPrecision { get; init; }
+
+    /// <summary>Whether a GPU that trains all weights leaves master weights and moments in the host's memory.</summary>
+    public bool Offload { get; init; }
+
+    /// <summary>Whether the stage needs its base weights for nothing but its start, so that offloading frees them.</summary>
+    public bool OnlyStartsFromBase { get; init; }
 
     /// <summary>Packed tokens that a worker passes forward and backward at once, unless one item is longer.</summary>
     public int MaxTokensPerBatch { get; init; } = 4096;
@@ -64,6 +73,11 @@ public sealed record StageLoad
     /// <summary>The gradients, and the batches that are trained on at once.</summary>
     public int Trainers => SharePasses ? 1 : Workers;
 
+    internal bool Offloads => Offload && Lora is null && !IsCpu;
+
+    /// <summary>Bytes of an element of what is trained, as the policy computes with it.</summary>
+    internal int WorkingBytes => MixedPrecision && Lora is null && !IsCpu ? FrozenBytes : ModelMemory.FloatBytes;
+
     public long TrainedParameters => Lora is null ? ModelMemory.Parameters(Config) : ModelMemory.Parameters(Config, Lora);
 }
 
@@ -75,12 +89,12 @@ public sealed record MemoryItem(string Role, long Bytes, bool OnDevice = true);
 public static class StageMemory
 {
     public const string Base = "base weights", Policy = "policy weights", Adapter = "adapter", Gradients = "gradients",
-        Optimizer = "optimizer state",
+        Optimizer = "optimizer state", Masters = "master weights",
         Cache = "key-value cache", Activations = "activations", Checkpoint = "checkpoint in writing", Reserve = "CUDA and its allocator";
 
     /// <summary>
     /// What is held through the stage: base weights, which are reference and judge too; the policy's own weights, or its
-    /// adapter; a gradient for each worker; AdamW's two moments.
+    /// adapter; a gradient for each worker; AdamW's two moments; master weights if the policy's are narrow or the optimizer is offloaded.
     /// </summary>
     public static IReadOnlyList<MemoryItem> Held(StageLoad load)
     {
@@ -89,10 +103,13 @@ public static class StageMemory
         var eightBits = load.HasEightBits ? frozen + frozen * ModelMemory.FloatBytes / EightBitProduct.Block : 0;
         return
         [
-            new(Base, load.FrozenBytes * frozen + eightBits + (load.Quantized?.Bytes ?? 0)),
-            new(load.Lora is null ? Policy : Adapter, trained),
+            .. load is { Offloads: true, OnlyStartsFromBase: true } ? []
+                : new[] { new MemoryItem(Base, load.FrozenBytes * frozen + eightBits + (load.Quantized?.Bytes ?? 0)) },
+            new(load.Lora is null ? Policy : Adapter, load.WorkingBytes * load.TrainedParameters),
             new(Gradients, load.Trainers * trained),
-            new(Optimizer, 2 * trained),
+            new(Optimizer, 2 * trained, !load.Offloads),
+            .. load.Offloads || load.WorkingBytes < ModelMemory.FloatBytes ? [new(Masters, trained, !load.Offloads)]
+                : Array.Empty<MemoryItem>(),
         ];
     }
 

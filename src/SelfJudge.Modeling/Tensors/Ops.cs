@@ -32,6 +32,10 @@ public static partial class Ops
     /// <summary>A device by name, such as <c>cuda:0</c>. <see cref="TorchDevices"/> says whether it is there.</summary>
     public static Device DeviceNamed(string name) => name == "cpu" ? Cpu : device(name);
 
+    /// <summary>Up to so many GPUs, from one on and around. A CPU stands for as many as are asked for.</summary>
+    internal static Device[] DevicesFrom(Device first, int most) => first.type == DeviceType.CPU ? [.. Enumerable.Repeat(first, most)]
+        : [.. Enumerable.Range(first.index, Math.Min(most, CudaDevices)).Select(index => DeviceNamed($"cuda:{index % CudaDevices}"))];
+
     /// <summary>GPUs that LibTorch sees; 0 without a driver.</summary>
     public static int CudaDevices => cuda.is_available() ? cuda.device_count() : 0;
 
@@ -137,7 +141,7 @@ public static partial class Ops
     public static Tensor ToHost(Tensor tensor)
     {
         RequireScope();
-        return tensor.to(ScalarType.Float32).cpu().contiguous();
+        return tensor.cpu().to(ScalarType.Float32).contiguous(); // widened here, where there is room
     }
 
     /// <summary>The elements as an array in managed memory, from any device and float type.</summary>

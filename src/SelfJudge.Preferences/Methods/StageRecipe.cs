@@ -206,6 +206,16 @@ public sealed record OptimizerRecipe
     [Setting("A CPU's cores compute each batch together, instead of a batch each. Memory and results then do not depend on their number. "
         + "It is slower for tiny models.")]
     public bool SharePasses { get; init; }
+
+    [Setting("When a GPU trains all weights, compute with a copy in the type of `--dtype`. Gradients and updates stay float32.")]
+    public bool MixedPrecision { get; init; }
+
+    [Setting("When a GPU trains all weights, keep the optimizer and its float32 weights in the host's memory, and update them there.")]
+    public bool Offload { get; init; }
+
+    [Setting("Compute gradients on up to this many GPUs of the machine: the model host's own, and those that follow it.",
+        AtLeast = 1, AtMost = 64)]
+    public int Devices { get; init; } = 1;
 }
 
 /// <summary>A LoRA adapter.</summary>

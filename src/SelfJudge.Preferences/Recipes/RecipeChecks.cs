@@ -187,6 +187,8 @@ internal static class RecipeChecks
             "goes with an adapter: gradients of all weights are too large to send. Give adapter, or leave it out");
         yield return (stage.Optimizer.Shards == 1 || !stage.Loss.NeedsBaseline, "optimizer.shards",
             "leave it out: kto pairs each prompt with another prompt's response across the whole step");
+        yield return (stage.Optimizer.Shards == 1 || stage.Optimizer.Devices == 1, "optimizer.devices",
+            "leave out this or optimizer.shards: one divides a step among a machine's GPUs, the other among model hosts");
         foreach (var check in spec.Checks(stage))
             yield return check;
         yield return (isOnPrompts || recipe.Data.WorldPairs > 0 || recipe.Data.HasPairs, "method",

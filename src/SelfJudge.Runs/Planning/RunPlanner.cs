@@ -158,6 +158,9 @@ public sealed class RunPlanner(Recipe recipe, TrainingData? data, PlanTarget tar
         if (longest < load.MaxTokensPerBatch)
             remedies.Add(($"optimizer.max_tokens_per_batch: {longest}, the longest that a step learns from",
                 load with { MaxTokensPerBatch = longest }));
+        if (load.Lora is null && !target.IsCpu)
+            remedies.Add(("optimizer.mixed_precision: true and optimizer.offload: true",
+                load with { MixedPrecision = true, Offload = true }));
         if (load.Trainers > 1)
             remedies.Add(("optimizer.share_passes: true", load with { SharePasses = true }));
         if (load.FrozenBytes > 2 && !target.IsCpu)
@@ -251,6 +254,9 @@ public sealed class RunPlanner(Recipe recipe, TrainingData? data, PlanTarget tar
         Lora = StageSpec.ToLora(recipe.AdapterOf(stage)),
         FrozenBytes = target.FrozenBytes,
         SharePasses = stage.Optimizer.SharePasses,
+        MixedPrecision = stage.Optimizer.MixedPrecision,
+        Offload = stage.Optimizer.Offload,
+        OnlyStartsFromBase = StageSpec.OnlyStartsFromItsModel(stage),
         HasEightBits = target.Host.Dtype == WeightDtype.Int8,
         Quantized = _quantized,
         IsCpu = target.IsCpu,

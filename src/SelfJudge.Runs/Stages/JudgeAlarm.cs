@@ -6,8 +6,7 @@ namespace SelfJudge.Runs.Stages;
 
 /// <summary>
 /// Signals, without an oracle, that a stage's judge begins to mislead the policy. Either its verdicts on the policy's samples are no better
-/// than chance, or it prefers responses that the stage's initial model finds less likely. docs/explain/method.md says how often the alarm
-/// is right.
+/// than chance, or it prefers responses that the stage's initial model finds less likely.
 /// </summary>
 /// <param name="Step">The step that raised the alarm.</param>
 /// <param name="Mean">The mean of the figure over the last steps.</param>

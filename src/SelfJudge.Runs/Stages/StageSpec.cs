@@ -17,7 +17,10 @@ internal static class StageSpec
     public static TrainingSpec Of(string runId, Recipe recipe, StageRecipe stage, string initial) =>
         new(RunModels.IdOf(runId, stage.Name), initial, stage.HasReference ? initial : null, ToLora(stage.Adapter),
             Seeds.Derive(recipe.Seed, $"{stage.Name}/adapter"), ToOptions(stage.Optimizer, recipe.Revision))
-        { Head = HeadOf(stage.Spec), Loss = stage.Loss };
+        { Head = HeadOf(stage.Spec), Loss = stage.Loss, UnloadsStart = stage.Optimizer.Offload && OnlyStartsFromItsModel(stage) };
+
+    /// <summary>Whether a stage never asks the model that it starts from. Only supervised ones do not.</summary>
+    internal static bool OnlyStartsFromItsModel(StageRecipe stage) => stage.Spec is { Data: StepData.Examples, IsRollout: false };
 
     /// <summary>The learning rate of a stage's step, counted from 1. Steps that only gather samples use up none of the schedule.</summary>
     public static double RateAt(Recipe recipe, StageRecipe stage, int step)
@@ -43,6 +46,9 @@ internal static class StageSpec
         {
             SharePrefixes = o.SharePrefixes,
             SharePasses = o.SharePasses,
+            MixedPrecision = o.MixedPrecision,
+            Offload = o.Offload,
+            Devices = o.Devices,
             RecomputeLogits = revision == Revisions.First,
         };
 }

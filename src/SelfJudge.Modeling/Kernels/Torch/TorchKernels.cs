@@ -40,7 +40,7 @@ public sealed partial class TorchKernels : IKernels
     public void EmbedBackward(int[] ids, Tensor dOut, Tensor dTable)
     {
         IndexCheck.Rows(ids, dTable.size(0), "token");
-        Ops.AddRowsInto(dTable, Ops.FromArray(ids, dTable.device), dOut);
+        Ops.AddRowsInto(dTable, Ops.FromArray(ids, dTable.device), Like(dTable, dOut));
     }
 
     public void Prepare(WeightMatrix matrix)
@@ -65,6 +65,8 @@ public sealed partial class TorchKernels : IKernels
     {
         if (dW.dtype == x.dtype)
             Ops.AddMatMulInto(dW, dY.t(), x, scale);
+        else if (scale == 1)
+            Ops.AddInto(dW, Ops.MatMul(dY.t(), x)); // widened while it is added, without a float32 copy
         else
             Ops.AddInto(dW, Ops.Affine(Like(dW, Ops.MatMul(dY.t(), x)), scale, 0));
     }
