@@ -1,5 +1,5 @@
 # RAFT with the prior of self-judge-prior: the likelihood of samples is added to their rewards.
-# On validation prompts it gained nothing (docs/explain/method.md), so table 1-equal uses plain RAFT.
+# On validation prompts it gained nothing, so table 1-equal uses plain RAFT.
 name: raft-prior
 seed: 1
 

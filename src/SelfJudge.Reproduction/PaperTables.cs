@@ -133,8 +133,9 @@ public static class PaperTables
                 Win("RLHF", null, "ppo-8", "PPO of 8"),
                 Win("Self-Judge", null, "self-judge-prior", "Self-Judge with prior"),
                 Win("Self-Judge + rejection N=16", null, "self-judge-prior", "Self-Judge with prior", 16),
+                Win("Self-Judge, pointwise", null, "self-judge-pointwise", "Pointwise Self-Judge"),
             ],
-            [.. Above("Self-Judge", "SFT", "DPO", "RLHF", "RSO", "ReST", "RAFT"),
+            [.. Above("Self-Judge", "SFT", "DPO", "RLHF", "RSO", "ReST", "RAFT", "Self-Judge, pointwise"),
                 .. Above("Self-Judge + rejection N=16", "Self-Judge", "RSO", "ReST", "RAFT")]),
         Table("2", "Judges and what they were taught",
             "A judge that also learned to answer is above a judge alone and above a reward model; answers beyond the pairs help the "
