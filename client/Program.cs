@@ -1,22 +1,7 @@
-using System.CommandLine;
 using System.Text.RegularExpressions;
 using SelfJudge.Answering;
 using SelfJudge.Answering.Replies;
 using SelfJudge.Client;
-using SelfJudge.Client.Align;
-using SelfJudge.Client.Answer;
-using SelfJudge.Client.Cluster;
-using SelfJudge.Client.Data;
-using SelfJudge.Client.Demo;
-using SelfJudge.Client.Doctor;
-using SelfJudge.Client.Evaluate;
-using SelfJudge.Client.Jobs;
-using SelfJudge.Client.Models;
-using SelfJudge.Client.Recipes;
-using SelfJudge.Client.Reference;
-using SelfJudge.Client.Reproduce;
-using SelfJudge.Client.SharedOptions;
-using SelfJudge.Client.Train;
 using SelfJudge.CommandLine;
 using SelfJudge.Hosting;
 using SelfJudge.Modeling.Hosting;
@@ -25,37 +10,7 @@ using SelfJudge.Preferences.Judging;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Runs.Judging;
 
-var root = new RootCommand("SelfJudge.Actors: align language models by on-policy self-judgment.")
-{
-    DemoCommand.Create(),
-    AlignCommand.Create(),
-    JsftCommand.Create(),
-    TrainCommand.Create(),
-    PlanCommand.Create(),
-    DoctorCommand.Create(),
-    SubmitCommand.Create(),
-    CompareCommand.Create(),
-    BenchmarkCommand.Evaluate(),
-    ServeCommand.Create(),
-    GenerateCommand.Create(),
-    ChatCommand.Create(),
-    JudgeCommand.Create(),
-    ScoreCommand.Create(),
-    ConvertCommand.Create(),
-    RecipesCommand.Create(),
-    DataCommand.Create(),
-    ReproduceCommand.Create(),
-    CertificatesCommand.Create(),
-    ClusterCommand.Create(),
-    SiloCommand.Define(new Command("silo", SiloCommand.Description)),
-    JobsCommands.List(),
-    JobsCommands.Results(),
-    PagesOptions.Ui(),
-    CompletionCommand.Create(),
-};
-foreach (var command in RunsCommands.Create().Concat(TokenizeCommands.Create()))
-    root.Add(command);
-root.Add(ReferenceCommand.Create(root));
+var root = Commands.Root();
 if (args is ["silo", .. var ofSilo])
     return await SiloCommand.Run(root, ["silo"], ofSilo);
 SafeConsole.Use();
