@@ -39,10 +39,9 @@ public sealed partial class ErrorTests
     [InlineData("--out '': must not be empty", "train", "--recipe", "x", "--out", "")]
     [InlineData("--recipe '': must not be empty", "train", "--recipe", "")]
     [InlineData("prompts '': must not be empty", "submit", "", "--out", "x")]
-    [InlineData("tarin is not a command of 'selfjudge': known are demo, align, jsft, train, plan, doctor, submit, compare, evaluate, "
-        + "serve, "
-        + "generate, chat, judge, score, convert, recipes, data, reproduce, certificates, cluster, silo, jobs, results, ui, completion, "
-        + "runs, show, watch, cancel, resume, tokenize, detokenize",
+    [InlineData("tarin is not a command of 'selfjudge': known are demo, align, doctor, data, recipes, plan, jsft, train, runs, show, "
+        + "watch, cancel, resume, jobs, ui, generate, chat, serve, submit, results, convert, compare, evaluate, judge, score, reproduce, "
+        + "cluster, silo, certificates, tokenize, detokenize, completion",
         "tarin", "--recipe", "x")]
     [InlineData("vali is not a command of 'selfjudge recipes': known are list, show, copy, validate, schema, explain",
         "recipes", "vali", "x")]

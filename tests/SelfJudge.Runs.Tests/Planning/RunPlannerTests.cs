@@ -56,9 +56,11 @@ public sealed class RunPlannerTests : IDisposable
         var stage = (await Plan("{name: JSFT, method: jsft, learning_rate: 1, epochs: 1, policy_examples: 42, judge_pairs: 43}",
             Cuda with { FrozenBytes = 4 })).Stages[0];
         Assert.False(stage.Fits);
-        Assert.Equal(["an adapter", "optimizer.gradient_checkpointing", "optimizer.max_tokens_per_batch", "--dtype bfloat16"],
+        Assert.Equal(
+            ["an adapter", "optimizer.mixed_precision", "optimizer.gradient_checkpointing", "optimizer.max_tokens_per_batch",
+                "--dtype bfloat16"],
             stage.Remedies.Select(r => r.Setting.Split(':')[0]));
-        Assert.Equal(stage.DeviceBytes - 2 * 6_738_415_616, stage.Remedies[3].DeviceBytes);
+        Assert.Equal(stage.DeviceBytes - 2 * 6_738_415_616, stage.Remedies[4].DeviceBytes);
         Assert.Equal(stage.Remedies.Select(r => r.DeviceBytes).Order(), stage.Remedies.Select(r => r.DeviceBytes));
     }
 
