@@ -89,7 +89,7 @@ internal sealed class ModelStore(ModelHostOptions options, HostDevice device, Ti
     {
         trained.Version = 0;
         var isWhole = trained.Model.Adapter is null;
-        if (TryFind(trained.Id) != trained || !trained.HasValueHead && (!isWhole || device.FrozenType == trained.Model.Weights.Type))
+        if (TryFind(trained.Id) != trained || !trained.HasValueHead && (!isWhole || device.FrozenType == ScalarType.Float32))
             return;
         var weights = isWhole ? new SharedWeights(Frozen(trained)) : trained.Weights;
         var adapter = trained.Model.Adapter is { } own ? WithoutHead(own) : null;
