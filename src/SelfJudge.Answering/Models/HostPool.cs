@@ -142,7 +142,7 @@ internal sealed class HostPool(IGrainFactory grains, IReadOnlyList<ModelReferenc
         bool AreAllIn(MembershipEntry[] silos) =>
             _hosts.Count > 0 && !_hosts.Except(silos.Select(silo => ModelHostSilo.HostOf(silo.SiloName))).Any();
 
-        // When all hosts work, any silo may hold a prompt's grain.
-        bool HasAPart(MembershipEntry silo) => !singleHost || _hosts.Contains(ModelHostSilo.HostOf(silo.SiloName));
+        // When all hosts work, any silo may hold a prompt's grain. Until one is chosen, any silo may hold their list.
+        bool HasAPart(MembershipEntry silo) => !singleHost || _hosts.Count == 0 || _hosts.Contains(ModelHostSilo.HostOf(silo.SiloName));
     }
 }

@@ -43,6 +43,45 @@ internal sealed record ClusterConnection(IPEndPoint? Gateway, ClusterStore? Stor
         {
             throw new UserError(e.Message);
         }
+        var host = await Start(cluster, credentials, mayStartAgain: cluster.Store is not null);
+        // The silo that is asked may just have died.
+        if (cluster.Store is not null)
+            await WarnOfVersion(host.Services.GetRequiredService<IGatewayListProvider>(), credentials)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return host;
+    }
+
+    private async Task<IHost> Start(ClusterConnection cluster, Credentials credentials, bool mayStartAgain)
+    {
+        var host = Build(cluster, credentials);
+        // The client's own start is slow on a busy machine, and is not the silo's silence.
+        _ = host.Services.GetRequiredService<IGrainFactory>();
+        using var answering = new CancellationTokenSource(Patience, Time);
+        try
+        {
+            await host.StartAsync(answering.Token);
+            return host;
+        }
+        catch (Exception e) when (e is OrleansException or OperationCanceledException or SocketException or AuthenticationException)
+        {
+            // A client whose gateway freezes just after letting it in waits for that one alone.
+            using (host)
+                if (!(mayStartAgain && answering.IsCancellationRequested && await HasLiveGateway(host)))
+                    throw e is AuthenticationException ? new UserError(e.Message) : NoAnswer(cluster, e);
+            return await Start(cluster, credentials, mayStartAgain: false);
+        }
+    }
+
+    // The store itself may be what does not answer.
+    private async Task<bool> HasLiveGateway(IHost host)
+    {
+        var asking = ActivatorUtilities.CreateInstance<OtherGateways>(host.Services).DoesAnyAnswer().WaitAsync(Patience, Time);
+        await ((Task)asking).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return asking.IsCompletedSuccessfully && await asking;
+    }
+
+    private IHost Build(ClusterConnection cluster, Credentials credentials)
+    {
         var builder = Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings());
         builder.Logging.ClearProviders();
         builder.Services.AddSelfJudgeExceptions();
@@ -63,24 +102,7 @@ internal sealed record ClusterConnection(IPEndPoint? Gateway, ClusterStore? Stor
             else
                 client.UseStaticClustering(cluster.Gateway!);
         });
-        var host = builder.Build();
-        // The client's own start is slow on a busy machine, and is not the silo's silence.
-        _ = host.Services.GetRequiredService<IGrainFactory>();
-        using var answering = new CancellationTokenSource(Patience, Time);
-        try
-        {
-            await host.StartAsync(answering.Token);
-        }
-        catch (Exception e) when (e is OrleansException or OperationCanceledException or SocketException or AuthenticationException)
-        {
-            host.Dispose();
-            throw e is AuthenticationException ? new UserError(e.Message) : NoAnswer(cluster, e);
-        }
-        // The silo that is asked may just have died.
-        if (cluster.Store is not null)
-            await WarnOfVersion(host.Services.GetRequiredService<IGatewayListProvider>(), credentials)
-                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        return host;
+        return builder.Build();
     }
 
     // The Orleans client takes its time over a port where nobody listens; a plain connection tells at once. Returns the cluster's id.
@@ -114,30 +136,6 @@ internal sealed record ClusterConnection(IPEndPoint? Gateway, ClusterStore? Stor
         new($"no silo answers at {cluster.Store?.AddressOf(cluster.ClusterId) ?? $"{cluster.Gateway}"}: "
             + (e is OperationCanceledException ? $"nothing within {Patience.TotalSeconds:0} s"
                 : cluster.Store is not null ? "none of this cluster is running" : e.Message));
-
-    // A silo that has just died is among those that the store names, until the others have missed it. One that lives and lets us not in
-    // is not asked again: that is said.
-    private sealed class OtherGateways(IGatewayListProvider gateways, Credentials credentials, TimeProvider time)
-        : IClientConnectionRetryFilter
-    {
-        public async Task<bool> ShouldRetryConnectionAttempt(Exception exception, CancellationToken cancellationToken)
-        {
-            var known = await gateways.GetGateways();
-            foreach (var gateway in known)
-                try
-                {
-                    await credentials.Try(IPEndPoint.Parse($"{gateway.Host}:{gateway.Port}"), cancellationToken);
-                }
-                catch (SocketException)
-                {
-                    // dead
-                }
-            if (known.Count == 0)
-                return false;
-            await Task.Delay(Pause, time, cancellationToken);
-            return true;
-        }
-    }
 
     // What needed a silo that has just died is asked again of the others; whatever a console asks may be asked twice.
     private sealed class OtherSilos(TimeProvider time) : IOutgoingGrainCallFilter
