@@ -15,6 +15,9 @@ internal sealed class PromptReader(DecoderModel model, IBatchDecoder decoder, in
 {
     private const int ScoredRows = 96;
 
+    // Prompts that share so many unread tokens, such as a system prompt, are worth a second pass.
+    private const int FewestShared = 16;
+
     private readonly TokenSampler _sampler = new();
     private readonly List<Prompt> _unread = [];
     private bool _isTurnOfShortest;
@@ -37,10 +40,14 @@ internal sealed class PromptReader(DecoderModel model, IBatchDecoder decoder, in
             ReadPiece(_isTurnOfShortest ? [.. prompts.OrderBy(prompt => prompt.Left)] : prompts, Math.Min(tokens, maxTokens));
         }
         else
-            for (; prompts.Count > 0; prompts = Unread(callers))
+            for (prompts = OnePerBeginning(prompts); prompts.Count > 0; prompts = Unread(callers))
                 ReadPiece(prompts, maxTokens);
         return Unread(callers).Count == 0;
     }
+
+    // These are read first, so that the others find their beginning in the cache.
+    private static List<Prompt> OnePerBeginning(List<Prompt> prompts) => [.. prompts.Where((prompt, i) =>
+        i == 0 || prompt.Request.Prompt.AsSpan().CommonPrefixLength(prompts[i - 1].Request.Prompt) - prompt.Known < FewestShared)];
 
     private List<Prompt> Unread(IReadOnlySet<string>? callers)
     {

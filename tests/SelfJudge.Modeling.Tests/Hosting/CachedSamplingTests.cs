@@ -79,6 +79,25 @@ public sealed class CachedSamplingTests
     }
 
     [Fact]
+    public async Task Prompts_of_one_batch_read_their_common_beginning_once_and_keep_their_bits()
+    {
+        using var weights = TestModels.Weights(Config(16));
+        using var cache = new PrefixCache(Config(16), 1 << 20);
+        using GenerationEngine plain = new(TestModels.Model(weights), 1024),
+            cached = new(TestModels.Model(weights), 1024) { Prefixes = () => cache };
+        GenerationJob[] expected = Jobs(), drawn = Jobs();
+        plain.Admit(expected, 0);
+        cached.Admit(drawn, 0);
+        Assert.Equal([0, 24, 24], drawn.Select(job => job.Request.Watcher!.CachedTokens));
+        foreach (var (whole, shared) in expected.Zip(drawn))
+            Assert.Equal((await whole.Result)[0].LogProbs, (await shared.Result)[0].LogProbs);
+
+        static GenerationJob[] Jobs() => [.. Enumerable.Range(5, 3).Select(own => new GenerationJob(
+            new([.. TestModels.Tokens(24, 1), .. Enumerable.Repeat(own, 10)], [1], new() { MaxNewTokens = 1 }) { Watcher = new Watcher() },
+            default))];
+    }
+
+    [Fact]
     public void A_reply_goes_on_between_the_pieces_of_a_long_prompt_which_is_dropped_when_its_client_leaves()
     {
         using var weights = TestModels.Weights(Config(16));
