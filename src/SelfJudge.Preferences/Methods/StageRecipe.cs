@@ -204,8 +204,8 @@ public sealed record OptimizerRecipe
     public bool SharePrefixes { get; init; }
 
     [Setting("A CPU's cores compute each batch together, instead of a batch each. Memory and results then do not depend on their number. "
-        + "It is slower for tiny models.")]
-    public bool SharePasses { get; init; }
+        + "It is slower for tiny models. The default is true in revision 3, otherwise false.")]
+    public bool? SharePasses { get; init; }
 
     [Setting("When a GPU trains all weights, compute with a copy in the type of `--dtype`. Gradients and updates stay float32.")]
     public bool MixedPrecision { get; init; }

@@ -15,8 +15,8 @@ public sealed record Recipe
     [Setting("The seed of all randomness in the run.")]
     public ulong Seed { get; init; } = 1;
 
-    [Setting("The version of the training rules. Revision 3 turns on the negatives and stop_on_drift of stages, and hides thoughts "
-        + "from judges. A stored run without this key has revision 1 and keeps it. The change log lists all differences.",
+    [Setting("The version of the training rules. Revision 3 turns on the negatives, stop_on_drift and share_passes of stages, and hides "
+        + "thoughts from judges. A stored run without this key has revision 1 and keeps it. The change log lists all differences.",
         AtLeast = Revisions.First, AtMost = Revisions.Latest)]
     public int Revision { get; init; } = Revisions.Second;
 
@@ -84,6 +84,9 @@ public sealed record Recipe
 
     /// <summary>Whether a stage ends and goes back when its samples drift.</summary>
     public bool StopsOnDrift(StageRecipe stage) => stage.Spec.IsOnPolicy && (stage.StopOnDrift ?? Revision >= Revisions.Third);
+
+    /// <summary>Whether a CPU's cores compute each batch of a stage together.</summary>
+    public bool SharesPasses(StageRecipe stage) => stage.Optimizer.SharePasses ?? Revision >= Revisions.Third;
 
     /// <summary>Whether judges read a sample's thoughts too.</summary>
     public bool JudgeReadsThoughts() => Judge.ReadsThoughts ?? Revision < Revisions.Third;

@@ -253,7 +253,7 @@ public sealed class RunPlanner(Recipe recipe, TrainingData? data, PlanTarget tar
         Config = _config,
         Lora = StageSpec.ToLora(recipe.AdapterOf(stage)),
         FrozenBytes = target.FrozenBytes,
-        SharePasses = stage.Optimizer.SharePasses,
+        SharePasses = recipe.SharesPasses(stage),
         MixedPrecision = stage.Optimizer.MixedPrecision,
         Offload = stage.Optimizer.Offload,
         OnlyStartsFromBase = StageSpec.OnlyStartsFromItsModel(stage),

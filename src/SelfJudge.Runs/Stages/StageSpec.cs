@@ -16,7 +16,7 @@ internal static class StageSpec
     /// <summary>The training settings of a stage that starts from the model <paramref name="initial"/>.</summary>
     public static TrainingSpec Of(string runId, Recipe recipe, StageRecipe stage, string initial) =>
         new(RunModels.IdOf(runId, stage.Name), initial, stage.HasReference ? initial : null, ToLora(stage.Adapter),
-            Seeds.Derive(recipe.Seed, $"{stage.Name}/adapter"), ToOptions(stage.Optimizer, recipe.Revision))
+            Seeds.Derive(recipe.Seed, $"{stage.Name}/adapter"), ToOptions(stage.Optimizer, recipe.Revision, recipe.SharesPasses(stage)))
         { Head = HeadOf(stage.Spec), Loss = stage.Loss, UnloadsStart = stage.Optimizer.Offload && OnlyStartsFromItsModel(stage) };
 
     /// <summary>Whether a stage never asks the model that it starts from. Only supervised ones do not.</summary>
@@ -41,11 +41,11 @@ internal static class StageSpec
         _ => ScalarHead.None,
     };
 
-    private static OptimizerOptions ToOptions(OptimizerRecipe o, int revision) =>
+    private static OptimizerOptions ToOptions(OptimizerRecipe o, int revision, bool sharesPasses) =>
         new(o.Beta1, o.Beta2, 1e-8, o.WeightDecay, o.ClipNorm, o.MaxTokensPerBatch, o.GradientCheckpointing)
         {
             SharePrefixes = o.SharePrefixes,
-            SharePasses = o.SharePasses,
+            SharePasses = sharesPasses,
             MixedPrecision = o.MixedPrecision,
             Offload = o.Offload,
             Devices = o.Devices,

@@ -115,7 +115,7 @@ internal sealed class StageTraining : IAsyncDisposable
             if (StageCheckpoint.NewestOf(stageName, startedFrom, recipe, folder, checkpoints, warn) is { } newest)
             {
                 progress = StageProgress.FromCounters(newest.State.StageStep, newest.State.Counters);
-                if (recipe.Deterministic && !stage.Optimizer.SharePasses && newest.State.Workers != host.Workers)
+                if (recipe.Deterministic && !recipe.SharesPasses(stage) && newest.State.Workers != host.Workers)
                     warn($"the checkpoint was made by {newest.State.Workers} workers and the run goes on with {host.Workers}: it will not "
                         + $"repeat bit for bit");
                 await training.RestoreAsync(newest.Load());

@@ -23,6 +23,17 @@ public sealed class JudgeFormTests
         Assert.Equal((0.25, true), (third.NegativesOf(third.Stages[0]), third.StopsOnDrift(third.Stages[1])));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true, "revision=3")]
+    [InlineData(true, "stages.JSFT.optimizer.share_passes=true")]
+    [InlineData(false, "revision=3", "stages.JSFT.optimizer.share_passes=false")]
+    public void Cores_share_passes_from_revision_3_on_unless_the_stage_decides(bool shares, params string[] settings)
+    {
+        var recipe = Parse(settings);
+        Assert.Equal(shares, recipe.SharesPasses(recipe.Stages[0]));
+    }
+
     [Fact]
     public void The_form_chooses_the_counterparts_of_built_in_templates_and_survives_being_stored()
     {
