@@ -24,6 +24,9 @@ internal static class WholeStep
 
     private static readonly LoraConfig Lora = new(8, 16, ["q_proj", "v_proj"]);
 
+    // As in the recipe of align.
+    private static readonly OptimizerOptions Optimizer = new(MaxTokensPerBatch: 1024) { SharePrefixes = true, SharePasses = true };
+
     public static async Task<IReadOnlyList<Figure>> Measure(string folder, string python)
     {
         var pointwise = JudgeTemplate.ByName("hh-helpful-pointwise");
@@ -40,13 +43,29 @@ internal static class WholeStep
             ("pairwise judge", questions => exact.Step(questions, JudgeTemplate.HhHelpful)),
         ];
         var steps = sides.Select(_ => new List<StepTimes>()).ToArray();
+        var limit = 0.0;
         await Rounds.Alternate(RoundCount, [.. sides.Zip(steps, Func<Task<double>> (side, own) => async () =>
         {
+            limit = Math.Max(limit, await MachineLimit.Measure(exact.Host));
             own.Add(await side.Step(own.Count == 0 ? RealModel.Questions[..WarmUpPrompts] : RealModel.Questions));
             return own[^1].Whole;
         })]);
-        return [.. sides.Index().SelectMany(side =>
-            Figures(side.Item.Title, steps[side.Index][1..], steps[0][1..], side.Index == 1 ? Target.AtLeast(5) : null))];
+        var flops = new ModelFlops(exact.Host.DescriptionOf(Name).Config);
+        return
+        [
+            .. sides.Index().SelectMany(side =>
+                Figures(side.Item.Title, steps[side.Index][1..], steps[0][1..], side.Index == 1 ? Target.AtLeast(5) : null)),
+            Ceiling(flops, GradePrompts.Question(encoder, pointwise).Ids.Length, steps[0][1..], limit),
+        ];
+    }
+
+    // Every token is sampled and graded, and two samples of a prompt also pass forward and backward. Prompts and attention are left out.
+    private static Figure Ceiling(ModelFlops flops, int questionTokens, List<StepTimes> peer, double limit)
+    {
+        var questions = flops.Forward(RealModel.Questions.Length * Samples * questionTokens, 0, 0);
+        var seconds = peer.ConvertAll(step => ((2 + 4.0 / Samples) * flops.Forward(step.Tokens, 0, step.Tokens) + questions) / limit / 1e9);
+        return Figure.OfRounds("the products alone, at the machine's limit", seconds, "s",
+            Rounds.Ratios(peer.Select(step => step.Whole), seconds), "of transformers' speed");
     }
 
     // The sides draw different samples, so their speeds are compared per sampled token.
@@ -68,7 +87,7 @@ internal static class WholeStep
         {
             var host = new ModelHost(new ModelHostOptions { Name = $"{dtype}", Dtype = dtype });
             await host.LoadAsync(Name, new ModelSource(folder, null, null, DialogueTemplate.Auto), default);
-            return new(host, await host.OpenTrainingAsync(new("policy", Name, Name, Lora, 1, new()), default));
+            return new(host, await host.OpenTrainingAsync(new("policy", Name, Name, Lora, 1, Optimizer), default));
         }
 
         public async Task<StepTimes> Step(Turn[][] questions, JudgeTemplate template)
