@@ -27,7 +27,7 @@ public sealed class ChatTemplate
         }
         catch (InsufficientExecutionStackException)
         {
-            throw new ChatTemplateException(1, "the template nests too deeply");
+            throw new ChatTemplateException(1, Nesting.Refusal);
         }
     }
 
@@ -59,7 +59,7 @@ public sealed class ChatTemplate
         }
         catch (InsufficientExecutionStackException)
         {
-            throw new ChatTemplateException(interpreter.Line, "the template nests too deeply");
+            throw new ChatTemplateException(interpreter.Line, Nesting.Refusal);
         }
     }
 

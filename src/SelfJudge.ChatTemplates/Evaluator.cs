@@ -1,5 +1,3 @@
-using System.Runtime.CompilerServices;
-
 namespace SelfJudge.ChatTemplates;
 
 /// <summary>Computes expressions.</summary>
@@ -11,7 +9,7 @@ internal sealed class Evaluator(Operators operators)
     /// <param name="input">What a block's filter is applied to.</param>
     public object? Evaluate(Expression expression, Scope scope, MarkedText? input = null)
     {
-        RuntimeHelpers.EnsureSufficientExecutionStack();
+        using var level = Nesting.Enter();
         operators.Limit.Spend(1);
         Line = expression.Line;
         switch (expression)

@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Numerics;
-using System.Runtime.CompilerServices;
 
 namespace SelfJudge.ChatTemplates;
 
@@ -74,7 +73,7 @@ internal class ExpressionParser(IReadOnlyList<Token> tokens)
 
     protected Expression ParseExpression()
     {
-        RuntimeHelpers.EnsureSufficientExecutionStack();
+        using var level = Nesting.Enter();
         var value = ParseOr();
         while (Current.IsName("if"))
         {
@@ -103,7 +102,7 @@ internal class ExpressionParser(IReadOnlyList<Token> tokens)
 
     private Expression ParseNot()
     {
-        RuntimeHelpers.EnsureSufficientExecutionStack();
+        using var level = Nesting.Enter();
         return Current.IsName("not") ? new Unary(Next().Line, "not", ParseNot()) : ParseComparison();
     }
 
@@ -148,7 +147,7 @@ internal class ExpressionParser(IReadOnlyList<Token> tokens)
 
     private Expression ParseUnary(bool withFilters = true)
     {
-        RuntimeHelpers.EnsureSufficientExecutionStack();
+        using var level = Nesting.Enter();
         var value = ParsePostfix(Current.Is("-") || Current.Is("+")
             ? new Unary(Current.Line, Next().Value, ParseUnary(withFilters: false)) : ParsePrimary());
         while (withFilters)

@@ -1,5 +1,3 @@
-using System.Runtime.CompilerServices;
-
 namespace SelfJudge.ChatTemplates;
 
 /// <summary>Carries a template out, statement by statement.</summary>
@@ -35,7 +33,7 @@ internal sealed class Interpreter
 
     private Flow Run(IReadOnlyList<Statement> statements, Scope scope, MarkedTextBuilder output)
     {
-        RuntimeHelpers.EnsureSufficientExecutionStack();
+        using var level = Nesting.Enter();
         foreach (var statement in statements)
         {
             _operators.Limit.Spend(1);

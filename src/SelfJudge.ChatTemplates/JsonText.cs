@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Runtime.CompilerServices;
 
 namespace SelfJudge.ChatTemplates;
 
@@ -30,7 +29,7 @@ internal sealed class JsonText(MarkedTextBuilder to, string? indent, string comm
 
     private void Write(object? value, int depth)
     {
-        RuntimeHelpers.EnsureSufficientExecutionStack();
+        using var level = Nesting.Enter();
         switch (value)
         {
             case null:

@@ -1,5 +1,3 @@
-using System.Runtime.CompilerServices;
-
 namespace SelfJudge.ChatTemplates;
 
 /// <summary>Python's operators on the values of a template.</summary>
@@ -49,7 +47,7 @@ internal sealed class Operators(WorkLimit limit)
 
     public bool AreEqual(object? left, object? right)
     {
-        RuntimeHelpers.EnsureSufficientExecutionStack();
+        using var level = Nesting.Enter();
         limit.Spend(1);
         if (ReferenceEquals(left, right))
             return true;
@@ -86,7 +84,7 @@ internal sealed class Operators(WorkLimit limit)
     /// <summary>Less than zero where the left one comes first.</summary>
     public int Order(object? left, object? right)
     {
-        RuntimeHelpers.EnsureSufficientExecutionStack();
+        using var level = Nesting.Enter();
         limit.Spend(1);
         if (Number(left) is { } a && Number(right) is { } b)
             return Numbers(a, b);

@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Runtime.CompilerServices;
 using System.Text;
 
 namespace SelfJudge.ChatTemplates;
@@ -33,7 +32,7 @@ internal static class PythonText
     /// <summary>What <c>repr</c> gives.</summary>
     public static void Write(MarkedTextBuilder to, object? value)
     {
-        RuntimeHelpers.EnsureSufficientExecutionStack();
+        using var level = Nesting.Enter();
         switch (value)
         {
             case null:

@@ -1,5 +1,3 @@
-using System.Runtime.CompilerServices;
-
 namespace SelfJudge.ChatTemplates;
 
 /// <summary>
@@ -23,7 +21,7 @@ internal sealed class Scoping
 
     private void Visit(IEnumerable<Statement> statements, bool isCertain)
     {
-        RuntimeHelpers.EnsureSufficientExecutionStack();
+        using var level = Nesting.Enter();
         foreach (var statement in statements)
             switch (statement)
             {
@@ -83,7 +81,7 @@ internal sealed class Scoping
 
     private void Read(Expression? expression)
     {
-        RuntimeHelpers.EnsureSufficientExecutionStack();
+        using var level = Nesting.Enter();
         if (expression is Name name)
             _names.Add(name.Identifier);
         foreach (var part in expression is null ? [] : PartsOf(expression))

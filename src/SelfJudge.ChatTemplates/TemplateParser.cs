@@ -1,5 +1,3 @@
-using System.Runtime.CompilerServices;
-
 namespace SelfJudge.ChatTemplates;
 
 /// <summary>Statements of Jinja, as far as chat templates have them.</summary>
@@ -23,7 +21,7 @@ internal sealed class TemplateParser : ExpressionParser
     // Up to the word that closes or continues the block around them, or to the end.
     private List<Statement> ParseStatements()
     {
-        RuntimeHelpers.EnsureSufficientExecutionStack();
+        using var level = Nesting.Enter();
         var statements = new List<Statement>();
         while (true)
         {

@@ -49,13 +49,31 @@ public sealed class ChatTemplateTests
     }
 
     [Theory]
-    [InlineData("(")]
-    [InlineData("not ")]
-    [InlineData("-")]
-    [InlineData("1 + ")]
-    [InlineData("a.")]
-    public void Depth_is_limited(string part) => Assert.Throws<ChatTemplateException>(() =>
-        Render("{{ " + string.Concat(Enumerable.Repeat(part, 100_000)) + "b }}", "Hi"));
+    [InlineData("(", ")", 330)]
+    [InlineData("[", "]", 330)]
+    [InlineData("not ", "", 990)]
+    [InlineData("-", "", 990)]
+    [InlineData("1 + ", "", 990)]
+    [InlineData("", " | abs", 990)]
+    public void Depth_has_the_same_limit_on_a_small_and_a_large_stack(string before, string after, int allowed)
+    {
+        foreach (var megabytes in new[] { 1, 256 })
+        {
+            Assert.Null(FailureAt(allowed, megabytes));
+            Assert.All([allowed + 20, 100_000], depth => Assert.Contains("the limit is 1000 levels",
+                Assert.IsType<ChatTemplateException>(FailureAt(depth, megabytes)).Message, StringComparison.Ordinal));
+        }
+
+        Exception? FailureAt(int depth, int megabytes)
+        {
+            Exception? failure = null;
+            var template = string.Concat(["{{ ", .. Enumerable.Repeat(before, depth), "1", .. Enumerable.Repeat(after, depth), " }}"]);
+            var thread = new Thread(() => failure = Record.Exception(() => Render(template, "Hi")), megabytes << 20);
+            thread.Start();
+            thread.Join();
+            return failure;
+        }
+    }
 
     [Theory]
     [InlineData("-2 ** n", "-16")]

@@ -14,7 +14,7 @@ internal static class AdapterTargets
     private const int MostLayers = 1024;
     private const string Targets = "target_modules", Excluded = "exclude_modules", Layers = "layers_to_transform";
 
-    private static readonly TimeSpan PatternTimeout = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan PatternTimeout = TimeSpan.FromSeconds(1.5);
 
     // What else of a model PEFT can adapt.
     private static readonly string[] OtherModules = ["lm_head", "model.embed_tokens", "score"];
@@ -98,9 +98,22 @@ internal static class AdapterTargets
     private static Predicate<string> Matcher(JsonObject json, string key)
     {
         if (json[key] is JsonValue value && value.TryGetValue<string>(out var pattern))
-            return new Regex($@"\A(?:{pattern})\z", RegexOptions.CultureInvariant, PatternTimeout).IsMatch;
+            return Whole($@"\A(?:{pattern})\z").IsMatch;
         var names = Names(json, key);
         return module => names.Exists(name => Projection.Means(name, module));
+    }
+
+    // A busy machine can exceed any time limit, so only patterns that need backtracking get one.
+    private static Regex Whole(string pattern)
+    {
+        try
+        {
+            return new Regex(pattern, RegexOptions.CultureInvariant | RegexOptions.NonBacktracking);
+        }
+        catch (NotSupportedException)
+        {
+            return new Regex(pattern, RegexOptions.CultureInvariant, PatternTimeout);
+        }
     }
 
     private static List<string> Names(JsonObject json, string key) => json[key] is JsonArray list

@@ -1,0 +1,29 @@
+using System.Runtime.CompilerServices;
+
+namespace SelfJudge.ChatTemplates;
+
+/// <summary>
+/// One level of blocks, expressions, macro calls or values. Levels are counted, because what fits on the stack depends on the thread and
+/// on how the code was compiled.
+/// </summary>
+internal readonly ref struct Nesting(int outer)
+{
+    /// <summary>Python allows as many calls, and Jinja2 takes at least one for each level.</summary>
+    public const int Limit = 1000;
+
+    [ThreadStatic]
+    private static int _depth;
+
+    public static string Refusal => $"the template nests too deeply; the limit is {Limit} levels";
+
+    /// <exception cref="InsufficientExecutionStackException">The limit is reached.</exception>
+    public static Nesting Enter()
+    {
+        // A caller with an unusually small stack still gets an error instead of a crash.
+        if (_depth == Limit || !RuntimeHelpers.TryEnsureSufficientExecutionStack())
+            throw new InsufficientExecutionStackException();
+        return new Nesting(_depth++);
+    }
+
+    public void Dispose() => _depth = outer;
+}
