@@ -11,6 +11,9 @@ using SelfJudge.Preferences.Recipes;
 using SelfJudge.Runs.Judging;
 
 var root = Commands.Root();
+using var profile = root.Subcommands.FirstOrDefault(verb => verb.Name == args.FirstOrDefault()) is { } command
+    ? new StartupProfile($"{command.Name}-{command.Subcommands.FirstOrDefault(sub => sub.Name == args.ElementAtOrDefault(1))?.Name}")
+    : null;
 if (args is ["silo", .. var ofSilo])
     return await SiloCommand.Run(root, ["silo"], ofSilo);
 SafeConsole.Use();

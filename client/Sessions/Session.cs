@@ -103,14 +103,17 @@ internal sealed class Session : IAsyncDisposable
         if (WeightDtypes.WarningFor(device.Dtype, device.Device) is { } warning && !Interlocked.Exchange(ref _hasToldOfDtype, true))
             Notes.Say(warning);
         var host = new ModelHostOptions { Name = EmbeddedHost, Device = device.Device, Dtype = device.Dtype, Workers = device.Workers };
-        var server = SelfJudgeServer.Build(new ServerOptions
+        var building = Task.Run(() => SelfJudgeServer.Build(new ServerOptions
         {
             Storage = storage,
             ModelHost = device.GathersBatches ? host : host with { BatchWindow = TimeSpan.Zero },
             Graders = device.Graders,
             IsEmbedded = true,
             LogToConsole = verbose
-        });
+        }));
+        // Meanwhile on another core. If it fails, the model host tries again and reports why.
+        await Task.Run(TorchRuntime.EnsureLoaded).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        var server = await building;
         await server.StartAsync();
         return server;
     }

@@ -136,7 +136,7 @@ public sealed class SelfJudgeServer : IAsyncDisposable
         if (served is not null)
             app.MapServedModels((http, role) => options.Tokens is null || http.User.IsInRole($"{role}"));
         app.MapPrometheusScrapingEndpoint("/metrics").Needs(AccessRole.Metrics, options);
-        app.MapOrleansDashboard("/dashboard");
+        app.MapDashboardLazily("/dashboard");
         return new SelfJudgeServer(app, options, free);
     }
 

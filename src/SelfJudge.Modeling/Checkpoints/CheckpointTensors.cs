@@ -3,6 +3,7 @@ using System.Runtime.InteropServices;
 using SelfJudge.Modeling.Decoders;
 using SelfJudge.Modeling.Kernels;
 using SelfJudge.Modeling.Kernels.Cpu;
+using SelfJudge.Modeling.Tensors;
 
 namespace SelfJudge.Modeling.Checkpoints;
 
@@ -14,7 +15,7 @@ namespace SelfJudge.Modeling.Checkpoints;
 internal sealed class CheckpointTensors(string origin, Dictionary<string, StoredTensor> tensors, IReadOnlyList<IDisposable> files)
     : IDisposable
 {
-    private const long LargestBlock = 1 << 24; // the bytes of a whole tensor may be more than a span can hold
+    private const int CachedBlock = 1 << 16; // widened and checked while it is in the core's cache
     private const long TransferBlock = 1 << 20;
 
     /// <summary>Asks for exactly the tensors of a layout, each of its shape and of a type that holds weights.</summary>
@@ -75,11 +76,37 @@ internal sealed class CheckpointTensors(string origin, Dictionary<string, Stored
     /// <exception cref="InvalidDataException">A weight is not finite: everything computed from it would be NaN.</exception>
     public void ReadInto(FlatBuffer buffer)
     {
+        if (buffer.IsHostFloat32)
+        {
+            ReadInPlace(buffer);
+            return;
+        }
         // What is not read in place goes through a block: a small one, so that it costs nothing beside the model.
-        var size = buffer.IsHostFloat32 ? LargestBlock : TransferBlock;
         foreach (var parameter in buffer.Layout.Parameters)
-            for (long first = 0; first < parameter.Size; first += size)
-                buffer.Fill(parameter, first, Math.Min(size, parameter.Size - first), (p, at, block) => Read(p.Name, at, block));
+            for (long first = 0; first < parameter.Size; first += TransferBlock)
+                buffer.Fill(parameter, first, Math.Min(TransferBlock, parameter.Size - first), (p, at, block) => Read(p.Name, at, block));
+    }
+
+    // On all cores, because most of the time goes into getting fresh pages from the system. No thread calls LibTorch.
+    private unsafe void ReadInPlace(FlatBuffer buffer)
+    {
+        var start = (float*)Ops.Start(buffer.Flat, out _);
+        var failures = new Exception?[buffer.Layout.Parameters.Count];
+        Parallel.ForEach(buffer.Layout.Parameters, (parameter, loop, index) =>
+        {
+            try
+            {
+                for (long at = 0; at < parameter.Size; at += CachedBlock)
+                    Read(parameter.Name, at, new(start + parameter.Offset + at, (int)Math.Min(CachedBlock, parameter.Size - at)));
+            }
+            catch (InvalidDataException e)
+            {
+                failures[index] = e;
+                loop.Break();
+            }
+        });
+        if (failures.FirstOrDefault(failure => failure is not null) is { } first)
+            throw first;
     }
 
     /// <summary>Elements of a tensor from <paramref name="first"/> on, checked to be finite.</summary>

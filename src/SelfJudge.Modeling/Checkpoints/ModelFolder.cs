@@ -83,7 +83,7 @@ public static class ModelFolder
     {
         using var tensors = OpenWeights(folder, config);
         var quantized = (keepsQuantized ? tensors.Quantized(config) : []).Keys.ToDictionary(name => name, tensors.ReadQuantized);
-        var weights = new DecoderWeights(config, device, type, quantized);
+        var weights = new DecoderWeights(config, device, type, quantized, isZeroed: false);
         try
         {
             tensors.ReadInto(weights.Buffer);
@@ -189,7 +189,9 @@ public static class ModelFolder
 
     /// <summary>The tokenizer that a folder holds; of two files that of transformers' choice, <c>tokenizer.json</c>.</summary>
     /// <exception cref="InvalidDataException">It holds none that is supported.</exception>
-    public static TextTokenizer ReadTokenizer(string folder)
+    public static TextTokenizer ReadTokenizer(string folder) => LastTokenizer.Of(folder, ParseTokenizer);
+
+    private static TextTokenizer ParseTokenizer(string folder)
     {
         string json = Path.Combine(folder, "tokenizer.json"), model = Path.Combine(folder, "tokenizer.model");
         if (File.Exists(json))

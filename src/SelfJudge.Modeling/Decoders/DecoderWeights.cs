@@ -18,9 +18,10 @@ public sealed class DecoderWeights : IDisposable
     }
 
     /// <param name="quantized">The matrices that are not in the buffer, by name.</param>
-    internal DecoderWeights(DecoderConfig config, Device device, ScalarType type, Dictionary<string, QuantizedMatrix> quantized)
+    internal DecoderWeights(DecoderConfig config, Device device, ScalarType type, Dictionary<string, QuantizedMatrix> quantized,
+        bool isZeroed = true)
     {
-        var buffer = new FlatBuffer(ParameterLayout.Of(config).Without(quantized.ContainsKey), device, type);
+        var buffer = new FlatBuffer(ParameterLayout.Of(config).Without(quantized.ContainsKey), device, type, isZeroed);
         WeightMatrix Matrix(string[] names, int rows) =>
             quantized.ContainsKey(names[0]) ? new(new QuantizedWeights([.. names.Select(name => quantized[name])]))
                 : new(buffer.View(names[0], rows));

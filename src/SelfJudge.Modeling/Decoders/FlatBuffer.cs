@@ -16,9 +16,16 @@ public sealed class FlatBuffer : IDisposable
     private readonly List<Tensor> _views = [];
 
     public FlatBuffer(ParameterLayout layout, Device device, ScalarType type = ScalarType.Float32)
+        : this(layout, device, type, isZeroed: true)
     {
+    }
+
+    /// <param name="isZeroed">False if the caller writes every element.</param>
+    internal FlatBuffer(ParameterLayout layout, Device device, ScalarType type, bool isZeroed)
+    {
+        using var scope = Ops.Scope();
         Layout = layout;
-        Flat = Ops.KeptZeros(device, type, layout.Size);
+        Flat = isZeroed ? Ops.KeptZeros(device, type, layout.Size) : Ops.Keep(Ops.Empty(device, type, layout.Size));
     }
 
     public ParameterLayout Layout { get; }
