@@ -46,7 +46,8 @@ public sealed class SiloEndTests
         }, null, "world"), owner: null);
         var half = replica.Sample(new SampleRequest("model", [new Turn(Role.User, "name a fruit")], [1], new SamplingOptions(),
             new Cohort("batch", 2, 0)), CancellationToken.None);
-        await Task.Delay(TimeSpan.FromSeconds(1));
+        // A later request that waits for nobody overtakes it.
+        await replica.Sample(new SampleRequest("model", [new Turn(Role.User, "name a fruit")], [1], new SamplingOptions(), null), default);
         Assert.False(half.IsCompleted);
         // The hurry is for its end alone.
         var limits = server.Services.GetRequiredService<IOptions<GrainCollectionOptions>>().Value;

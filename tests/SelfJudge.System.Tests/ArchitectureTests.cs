@@ -40,7 +40,7 @@ public sealed partial class ArchitectureTests
     }
 
     [Fact]
-    public void No_folders_refer_to_each_other_in_a_circle()
+    public void No_namespaces_refer_to_each_other_in_a_circle()
     {
         var files = Directory.GetFiles(Sources, "*.cs", SearchOption.AllDirectories)
             .Where(IsOurs)
@@ -51,7 +51,27 @@ public sealed partial class ArchitectureTests
         var graph = files.GroupBy(f => f.Folder).ToDictionary(g => g.Key, g => g.SelectMany(f => UsedBy(f, types)).Distinct().ToList());
         Assert.True(graph.Count > 30, "the sources were not found");
         var circle = FindCircle(graph);
-        Assert.True(circle is null, $"a circle of folders: {string.Join(" -> ", circle ?? [])}");
+        Assert.True(circle is null, $"a circle of namespaces: {string.Join(" -> ", circle ?? [])}");
+    }
+
+    // Folders that share a namespace need no imports, so the test above cannot see them. The list of exceptions may only shrink.
+    [Fact]
+    public void No_further_folders_of_one_namespace_use_each_other()
+    {
+        var folders = (from path in Directory.GetFiles(Sources, "*.cs", SearchOption.AllDirectories).Where(IsOurs)
+                       let text = Comment().Replace(File.ReadAllText(path), "")
+                       let name = Path.GetRelativePath(Sources, Path.GetDirectoryName(path)!).Replace('\\', '/')
+                       group text by (Name: name, Space: Namespace().Match(text).Value) into texts
+                       let all = string.Concat(texts)
+                       select (texts.Key.Name, texts.Key.Space, Types: Declared().Matches(all).Select(m => m.Groups[1].Value).ToList(),
+                           Words: Word().Matches(all).Select(m => m.Value).ToHashSet())).ToList();
+        var mutual = from one in folders
+                     join other in folders on one.Space equals other.Space
+                     where string.CompareOrdinal(one.Name, other.Name) < 0
+                     where one.Words.Overlaps(other.Types) && other.Words.Overlaps(one.Types)
+                     select $"{one.Name} {other.Name}";
+        Assert.Equal(File.ReadLines(Path.Combine(Path.GetDirectoryName(ThisFile())!, "mutual-folders.txt")),
+            mutual.Order(StringComparer.Ordinal));
     }
 
     [Fact]

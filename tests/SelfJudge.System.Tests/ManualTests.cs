@@ -65,9 +65,24 @@ public sealed partial class ManualTests : IDisposable
         await shell.Type([
             "mkdir -p path/to", $"for name in MODEL jsft path/to/model path/to/other-model; do cp -r '{Model}' $name; done",
             $"zcat '{Pairs}' | tee hh.jsonl > pairs.jsonl", $"cp '{Samples}/PythonGrader/rewards.py' .",
-            .. Runnable(page).Prepend(Runnable(page).Exists(ReadsRun().IsMatch) ? MakesRun : "true").Select(Shrunken),
+            .. Runnable(page).Prepend(Runnable(page).Exists(ReadsRun().IsMatch) ? MakesRun : "true").Select(Shrunken).Select(Checked),
         ]);
     }
+
+    [Fact(Explicit = true)]
+    public async Task The_pages_on_clusters_and_batches_lead_to_an_answer_for_every_prompt()
+    {
+        _folder.Write("prompts.jsonl", Enumerable.Range(1, 5).Select(i => $$"""{"prompt": "Count to {{i}}"}"""));
+        var batch = Manual.Commands("docs/howto/batches.md").Take(3).Select(line => Shrunken(line).Replace("BATCH", "$batch")).ToList();
+        var printed = await Open().Type($"cp -r '{Model}' MODEL", "trap 'selfjudge cluster down' EXIT",
+            Manual.Commands("docs/howto/cluster.md")[0].Replace("--open", "--port 0"), $"batch=$({batch[0]})", batch[1], batch[2]);
+        Assert.Contains("starting coordinator, host-0 on cpu, host-1 on cpu", printed);
+        Assert.Equal(Enumerable.Range(0, 5), File.ReadLines(_folder["answers.jsonl"]).Select(l => (int)JsonNode.Parse(l)!["index"]!));
+    }
+
+    // A command must also leave what it names, and a run its report.
+    private static string Checked(string command) => Output().Match(command) is not { Success: true, Groups: [_, var output] } ? command
+        : $"{command}; test -s {output}; test ! -e {output}/run.json -o -s {output}/report.html";
 
     // The others are parsed by the console's own tests.
     private static List<string> Runnable(string page) =>

@@ -22,7 +22,7 @@ public sealed class TerminationTests : IDisposable
     {
         SkipWithoutSignals();
         await using var running = _folder.StartClient(TrainWithLongSecondStage());
-        await InTheLongStep(running);
+        await InTheLongStep(running, running);
         Signal(running, isTerminate);
         Assert.Equal($"stopping at the end of step 1 of Self-Judge; press Ctrl-C again to end at once: checkpoint "
             + $"step-{SmallRun.JsftSteps} is on disk",
@@ -72,7 +72,7 @@ public sealed class TerminationTests : IDisposable
             await idle.AssertEndsWhen(p => p.HangUp());
         await using var silo = await Silo.Start(_folder);
         await using var client = _folder.StartClient([.. TrainWithLongSecondStage(), "--cluster", silo.Gateway]);
-        await InTheLongStep(client);
+        await InTheLongStep(client, silo.Process);
         silo.Process.Terminate();
         await silo.Process.Until(() => silo.Process.Errors.Contains(Silo.Waits, StringComparison.Ordinal), "a word that it waits");
         await AssertEndsAtOnce(silo.Process, silo.Process.Terminate, 143);
@@ -113,11 +113,14 @@ public sealed class TerminationTests : IDisposable
     private string[] TrainWithLongSecondStage() =>
         SmallRun.Train(Run, [.. SmallRun.Set("stages.Self-Judge.prompts=4000", "sampling.max_new_tokens=200")]);
 
-    // The line comes when the stage is entered, which is before its first step begins.
-    private static async Task InTheLongStep(ConsoleProcess running)
+    // A host is logged as sampling just before the step's prompts start. The silo's own work then shows that they are under way.
+    private async Task InTheLongStep(ConsoleProcess running, ConsoleProcess silo)
     {
         await running.Until(() => running.Output.Contains("  Self-Judge 0/8", StringComparison.Ordinal), "the long step");
-        await Task.Delay(TimeSpan.FromSeconds(10));
+        await running.Until(() => File.ReadAllText(Path.Combine(Run, "hosts.jsonl")).Contains("\"trains\":false", StringComparison.Ordinal),
+            "the step's prompts");
+        var before = silo.ProcessorTime;
+        await running.Until(() => silo.ProcessorTime - before > TimeSpan.FromSeconds(4), "work on them");
     }
 
     private static void Signal(ConsoleProcess process, bool isTerminate)

@@ -51,7 +51,10 @@ public sealed partial class StageKindTests : IDisposable
         Assert.Equal(4, training.PolicyVersion);
         Assert.Equal([0.005, 0.01, 0.01, 0.01], steps.Select(s => s["learning_rate"])); // half of the steps warm up
         Assert.All(steps, s => Assert.True(double.IsFinite(s[figure])));
-        Assert.Equal(firstLoss ?? steps[0]["loss"], steps[0]["loss"], 4);
+        if (firstLoss is { } known)
+            Assert.Equal(known, steps[0]["loss"], 4);
+        else // random weights find all words about equally likely
+            Assert.Equal(Math.Log(_host.DescriptionOf(training.Policy).Config.VocabSize), steps[0]["loss"], 0.15);
         Assert.True(steps[^1]["loss"] < steps[0]["loss"], $"{steps[0]["loss"]} to {steps[^1]["loss"]}");
         var summary = await training.Finish();
         Assert.Equal(isMeasured, summary.Judge.ContainsKey("judge/accuracy"));
