@@ -8,8 +8,8 @@ namespace SelfJudge.ChatTemplates;
 /// </summary>
 internal readonly ref struct Nesting(int outer)
 {
-    /// <summary>Python allows as many calls, and Jinja2 takes at least one for each level.</summary>
-    public const int Limit = 1000;
+    /// <summary>So many fit on a stack of 1 MB even in unoptimized code. Published templates need a few dozen.</summary>
+    public const int Limit = 500;
 
     [ThreadStatic]
     private static int _depth;

@@ -49,18 +49,18 @@ public sealed class ChatTemplateTests
     }
 
     [Theory]
-    [InlineData("(", ")", 330)]
-    [InlineData("[", "]", 330)]
-    [InlineData("not ", "", 990)]
-    [InlineData("-", "", 990)]
-    [InlineData("1 + ", "", 990)]
-    [InlineData("", " | abs", 990)]
+    [InlineData("(", ")", 160)]
+    [InlineData("[", "]", 160)]
+    [InlineData("not ", "", 490)]
+    [InlineData("-", "", 490)]
+    [InlineData("1 + ", "", 490)]
+    [InlineData("", " | abs", 490)]
     public void Depth_has_the_same_limit_on_a_small_and_a_large_stack(string before, string after, int allowed)
     {
         foreach (var megabytes in new[] { 1, 256 })
         {
             Assert.Null(FailureAt(allowed, megabytes));
-            Assert.All([allowed + 20, 100_000], depth => Assert.Contains("the limit is 1000 levels",
+            Assert.All([allowed + 20, 100_000], depth => Assert.Contains("the limit is 500 levels",
                 Assert.IsType<ChatTemplateException>(FailureAt(depth, megabytes)).Message, StringComparison.Ordinal));
         }
 
