@@ -4,7 +4,7 @@ using SelfJudge.Bench.Benchmarks;
 using SelfJudge.Bench.Measures;
 
 var soakSteps = Soak.DefaultSteps;
-string? modelFolder = null, ggufFile = null, llamaServer = null;
+string? modelFolder = null, ggufFile = null, llamaServer = null, pairsFile = null;
 var grainRounds = GrainsAgainstLoop.DefaultRounds;
 var (interpreter, rehearses) = ("python3", false);
 var (scalePrompts, scaleDevices) = (Scale.DefaultPrompts, Scale.DefaultDevices);
@@ -25,6 +25,7 @@ Benchmark[] benchmarks =
     new(EightBits.Name, "a published model in eight bits against float32 and llama.cpp", bench => EightBits.Measure(bench, modelFolder!)),
     new(SharedPasses.Name, "a training step that two cores compute together", _ => SharedPasses.Measure(modelFolder!)),
     new(WholeStep.Name, "a step of Self-Judge against transformers and PEFT", _ => WholeStep.Measure(modelFolder!, interpreter)),
+    new(ProbeLabels.Name, "a probe's accuracy by its number of labels", _ => ProbeLabels.Measure(modelFolder!, pairsFile!)),
     new(Families.Name, "models with a recurrent state against transformers and PEFT", bench => Families.Measure(bench, interpreter)),
     new(Pages.Name, "a run while pages follow it, and the page of a large run", Pages.Measure),
     new(Serving.Name, "requests over HTTP against the model host alone, or with --model against llama-server",
@@ -34,7 +35,7 @@ Benchmark[] benchmarks =
     new(Soak.Name, "memory over a long run", _ => Soak.Measure(soakSteps)),
 ];
 
-string[] needingModel = [RealModel.Name, RealTypes.Name, EightBits.Name, SharedPasses.Name, WholeStep.Name];
+string[] needingModel = [RealModel.Name, RealTypes.Name, EightBits.Name, SharedPasses.Name, WholeStep.Name, ProbeLabels.Name];
 string[] needingTransformers = [WholeStep.Name, Families.Name];
 var only = new Option<string[]>(
     "--only")
@@ -88,11 +89,13 @@ var model = new Option<DirectoryInfo>("--model")
 };
 var peer = new Option<FileInfo>("--llama-server") { Description = $"The program that {Serving.Name} is compared with. It needs --gguf." };
 var gguf = new Option<FileInfo>("--gguf") { Description = "The same model for llama.cpp, not quantized." };
+var pairs = new Option<FileInfo>("--pairs") { Description = $"The preference pairs of {ProbeLabels.Name}." };
 var once = new Option<bool>("--once") { Description = "One round of grains: enough to compare the losses, too few to time them." };
 var gpu = new Option<bool>("--gpu") { Description = $"Short for --only {Gpu.Name}." };
 var rehearse = new Option<bool>("--rehearse") { Description = $"Runs {Gpu.Name} on the CPU with a tiny model, to check that it works." };
 var root = new RootCommand("Benchmarks of SelfJudge.Actors: every figure a ratio measured in this run.") { only, steps, prompts, devices,
-    once, gpu, rehearse, python, model.AcceptExistingOnly(), gguf.AcceptExistingOnly(), peer.AcceptExistingOnly(), output };
+    once, gpu, rehearse, python, model.AcceptExistingOnly(), gguf.AcceptExistingOnly(), peer.AcceptExistingOnly(),
+    pairs.AcceptExistingOnly(), output };
 root.SetAction(async (parse, cancellation) =>
 {
     (soakSteps, interpreter, rehearses) = (parse.GetValue(steps), parse.GetValue(python)!, parse.GetValue(rehearse));
@@ -104,8 +107,11 @@ root.SetAction(async (parse, cancellation) =>
             or Gpu.Name or Families.Name) && !needingModel.Contains(b.Name));
     (modelFolder, ggufFile) = (parse.GetValue(model)?.FullName, parse.GetValue(gguf)?.FullName);
     llamaServer = parse.GetValue(peer)?.FullName;
+    pairsFile = parse.GetValue(pairs)?.FullName;
     try
     {
+        if (pairsFile is null && names.Contains(ProbeLabels.Name))
+            throw new NotAvailableException($"{ProbeLabels.Name} needs --pairs FILE");
         if (llamaServer is not null && (modelFolder is null || ggufFile is null))
             throw new NotAvailableException("--llama-server needs --model FOLDER and --gguf FILE");
         if (modelFolder is null && chosen.FirstOrDefault(b => needingModel.Contains(b.Name)) is { } real)

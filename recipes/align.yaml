@@ -1,5 +1,5 @@
-# The whole method on your own model, with DPO as its control. This is the recipe of the 'align' command, which fits the steps to
-# --time and lowers the learning rates for models that are wider than 576. 'align --print' shows the result.
+# The whole method on your own model, with DPO as its control. This is the recipe of 'align --judge-form pointwise', which fits
+# the steps to --time and lowers the learning rates for models that are wider than 576. 'align --print' shows the result.
 name: align
 seed: 1
 revision: 3

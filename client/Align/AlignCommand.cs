@@ -12,11 +12,9 @@ using SelfJudge.Preferences.Recipes;
 
 namespace SelfJudge.Client.Align;
 
-/// <summary>The whole method on a user's model in one run: JSFT, DPO as the control, and Self-Judge.</summary>
+/// <summary>The whole method on a user's model in one run: a judge, DPO as the control, and Self-Judge.</summary>
 internal sealed class AlignCommand
 {
-    private const string DefaultRecipe = "align", OfPrompts = "graded";
-
     private readonly Option<string> _model = new("--model")
     {
         Description = "The model to align: a Hugging Face folder or name, or a run.",
@@ -36,11 +34,11 @@ internal sealed class AlignCommand
     };
     private readonly Option<string?> _recipe = new("--recipe")
     {
-        Description = $"A changed copy of the recipe {DefaultRecipe}. Its learning rates are taken as they are.",
+        Description = "A changed copy of the recipe align-probe or align. Its learning rates are taken as they are.",
     };
     private readonly Option<bool> _print =
         new("--print") { Description = "Print the planned recipe and train nothing. 'train --recipe' runs it." };
-    private readonly JudgeFormOption _form = new();
+    private readonly JudgeFormOption _form = new(hasProbe: true);
     private readonly FeedbackOptions _feedback = new();
     private readonly Option<ColumnPaths?> _columns = CommonOptions.Columns();
     private readonly Option<string[]> _settings = CommonOptions.Settings();
@@ -52,7 +50,7 @@ internal sealed class AlignCommand
     public static Command Create()
     {
         var own = new AlignCommand();
-        var command = new Command("align", "Align your model in a given time: teach it to judge, train DPO as a control, run Self-Judge, "
+        var command = new Command("align", "Align your model in a given time: make a judge, train DPO as a control, run Self-Judge, "
             + "and keep the better model.")
         {
             own._model, own._data, own._prompts, own._time, own._form.Option, own._columns, own._recipe, own._settings, own._print,
@@ -96,26 +94,33 @@ internal sealed class AlignCommand
     {
         var pairs = parse.GetValue(_data) ?? [];
         var prompts = parse.GetValue(_prompts);
-        if (pairs.Length == 0 && (prompts is null || !_feedback.HasGraders(parse) && !_feedback.HasTeacher(parse)))
-            throw new UserError("Option '--data' is required, unless you give --prompts with --grader or --teacher.");
+        if (pairs.Length == 0 && (prompts is null || !_feedback.HasGraders(parse) && !_feedback.HasTeacher(parse)
+            && parse.GetValue(_form.Option) != "probe"))
+            throw new UserError("Option '--data' is required, unless you give --prompts with --grader, --teacher or --judge-form probe.");
         // Prompts that stand in for the data have a tenth held out too.
         string[] files = pairs.Length > 0 ? pairs : [prompts!];
         string[] ofPrompts = pairs.Length > 0 && prompts is not null ? [$"data.prompts={RunRecipe.Quoted(prompts)}"] : [];
         string[] settings =
             [.. ofPrompts, .. _form.Settings(parse), .. CommonOptions.SettingsWith(parse.GetValue(_settings), parse.GetValue(_columns))];
         var own = parse.GetValue(_recipe);
-        var path = own ?? ShippedRecipes.PathOf(pairs.Length > 0 ? DefaultRecipe : OfPrompts);
+        var shipped = AlignRecipes.Choose(pairs.Length > 0, _feedback.HasGraders(parse) && !_feedback.HasTeacher(parse), settings);
+        var path = own ?? ShippedRecipes.PathOf(shipped.Name);
+        settings = own is null ? [.. shipped.Settings, .. settings] : settings;
         // What is printed must be the recipe alone.
         using var notes = parse.GetValue(_print) ? new OutputToError() : null;
         var feedback = _feedback.Settings(parse, cluster, settings, all => RunRecipe.Read(path, parse.GetValue(_model), files, [], all));
         var (recipe, data) = RunRecipe.Load(path, parse.GetValue(_model), files, [], [.. feedback, .. settings]);
         if (data is null || pairs.Length > 0 && data.Pairs.Count == 0 || recipe.Model.Path is null)
             throw new UserError("align needs a model and pairs of a chosen and a rejected answer: 'data inspect' shows what --data holds");
-        var planner = new AlignPlanner(data, device, settings);
+        var planner = new AlignPlanner(data, device, settings) { ChoosesStages = own is null && shipped.Name == "align-probe" };
         try
         {
-            recipe = own is null ? planner.WithRates(recipe) : recipe;
+            recipe = own is null ? planner.ForLabels(planner.WithRates(recipe)) : recipe;
             recipe = cluster is null ? await planner.WithinMemory(recipe, cancellation) : recipe;
+            // A person should see the first pair at once, and takes a time of their own.
+            if (pairs.Length == 0 && recipe.ProbeReader is not null && recipe.Stages[^1].Teacher is { IsPerson: true }
+                && parse.GetResult(_time)!.Implicit)
+                return recipe;
             return await planner.WithinTime(recipe, time, spent, cancellation);
         }
         catch (ArgumentException e)

@@ -17,9 +17,31 @@ internal sealed class AlignPlanner(TrainingData data, DeviceChoice device, IRead
     // The recipe's learning rates were chosen at this hidden size. Wider models need lower ones, about in proportion.
     private const double TunedWidth = 576;
 
-    private const double ProbeShare = 0.004;
+    private const double TimingShare = 0.004;
 
     private readonly PlanTarget _target = RunPreflight.TargetOf(device);
+
+    /// <summary>Whether it may leave out the control, and add JSFT.</summary>
+    public bool ChoosesStages { get; init; }
+
+    /// <summary>The recipe without the work that its labels or its distance would make pointless.</summary>
+    public Recipe ForLabels(Recipe recipe)
+    {
+        var last = recipe.Stages[^1];
+        var isFew = data.Pairs.Count < AlignRecipes.FewestForControl;
+        if (ChoosesStages && (isFew || last.Kl == 0) && !settings.Any(setting => setting.Contains("DPO", StringComparison.Ordinal)))
+        {
+            if (isFew && last.Teacher is null)
+                Notes.Say($"note: {data.Pairs.Count} training pairs can teach a probe a clear style, but not facts. They are too few to "
+                    + "measure it well or to train a control, so the run has none. About 100 pairs allow both");
+            recipe = AlignRecipes.WithoutControl(recipe);
+        }
+        // A stage that trains nothing only has to wait for a person's labels.
+        return last is not { Kl: 0, Teacher: null or { IsPerson: true } } || recipe.Evaluation is null ? recipe : recipe with
+        {
+            Stages = [.. recipe.Stages.SkipLast(1), last with { Steps = 2, Prompts = 1, Evaluate = false }],
+        };
+    }
 
     /// <summary>The recipe with learning rates for its model's width.</summary>
     public Recipe WithRates(Recipe recipe)
@@ -53,11 +75,14 @@ internal sealed class AlignPlanner(TrainingData data, DeviceChoice device, IRead
     public async Task<Recipe> WithinTime(Recipe recipe, TimeSpan time, Stopwatch spent, CancellationToken cancellation)
     {
         Notes.Say("measuring this machine's speed");
-        var speeds = await RunSpeeds.Measure(recipe, data, _target.Host, ProbeShare * time, cancellation);
-        var budget = new TimeBudget(speeds, data.HeldOutPairs.Count, data.HeldOutPrompts.Count, IsSet);
+        var speeds = await RunSpeeds.Measure(recipe, data, _target.Host, TimingShare * time, cancellation);
+        (recipe, speeds) = WithJsft(recipe, speeds, time);
+        var budget = new TimeBudget(speeds, data.HeldOutPairs.Count, data.HeldOutPrompts.Count, IsSet) { Pairs = data.Pairs.Count };
         recipe = budget.Fit(recipe, time - spent.Elapsed);
         Notes.Say($"plan for {Duration.Text(time.TotalSeconds)}:");
-        foreach (var stage in recipe.Stages)
+        if (recipe.ProbeReader is not null)
+            Notes.Say($"  probe: {budget.PairsOfProbe(recipe):N0} pairs, {Duration.Text(budget.PreparingSeconds(recipe))}");
+        foreach (var stage in recipe.Stages.Where(stage => stage.Kl != 0))
         {
             var items = (long)stage.Steps * Math.Max(stage.Prompts, Math.Max(stage.PolicyExamples, stage.JudgePairs));
             Notes.Say($"  {stage.Name}: {stage.Steps:N0} steps on {items:N0} {(stage.Spec.IsRollout ? "prompts" : "pairs")}, "
@@ -65,6 +90,19 @@ internal sealed class AlignPlanner(TrainingData data, DeviceChoice device, IRead
         }
         Notes.Say($"  checks of the judge and evaluation: {Duration.Text(budget.MeasuringSeconds(recipe))}");
         return recipe;
+    }
+
+    // JSFT is tried beside the probe if it and the control can each go through all pairs, at about the same cost per pair.
+    private (Recipe, RunSpeeds) WithJsft(Recipe recipe, RunSpeeds speeds, TimeSpan time)
+    {
+        if (!ChoosesStages || data.Pairs.Count < AlignRecipes.FewestForJsft || recipe.Stages is not [var control, { Teacher: null }]
+            || settings.Any(setting => setting.Contains(".adapter", StringComparison.Ordinal)))
+            return (recipe, speeds);
+        var jsft = AlignRecipes.Jsft(data.Pairs.Count) with { Optimizer = control.Optimizer };
+        jsft = WithRates(recipe with { Stages = [jsft] }).Stages[0];
+        var step = speeds.Steps[control.Name] * jsft.JudgePairs / control.Prompts;
+        return step * jsft.Steps > TimeBudget.ProbeControl * time.TotalSeconds ? (recipe, speeds)
+            : (AlignRecipes.After(jsft, recipe), speeds with { Steps = speeds.Steps.Append(new(jsft.Name, step)).ToDictionary() });
     }
 
     // A key is set too by a setting of the group that it is in.

@@ -14,6 +14,9 @@ namespace SelfJudge.Client.Align;
 /// <param name="isSet">Whether the user has set a key, which then stays as it is.</param>
 internal sealed class TimeBudget(RunSpeeds speeds, int heldOutPairs, int heldOutPrompts, Func<string, bool> isSet)
 {
+    /// <summary>The share of the time for a probe's control, which limits the labels of both.</summary>
+    public const double ProbeControl = 0.25;
+
     // Shares of the whole time. The judge gets most, because all else depends on it.
     private const double Supervised = 0.45, Offline = 0.12, Gate = 0.03, Measuring = 0.015, Evaluating = 0.08;
 
@@ -22,6 +25,9 @@ internal sealed class TimeBudget(RunSpeeds speeds, int heldOutPairs, int heldOut
 
     // A run may take this share of its time.
     private const double Longest = 1.25;
+
+    /// <summary>The training pairs of the data.</summary>
+    public int Pairs { get; init; }
 
     /// <exception cref="UserError">Even the smallest run takes longer.</exception>
     public Recipe Fit(Recipe recipe, TimeSpan time)
@@ -32,6 +38,8 @@ internal sealed class TimeBudget(RunSpeeds speeds, int heldOutPairs, int heldOut
         {
             Stages = [.. recipe.Stages.Select((s, i) => IsOpen(s, i) ? s with { Steps = Steps(recipe, s, seconds) } : s)],
         };
+        if (recipe.ProbeReader is not null)
+            recipe = WithProbe(recipe, seconds);
         var sampling = recipe.Stages.Where((s, i) => s.Spec.IsRollout && IsOpen(s, i)).ToList();
         var left = Math.Max(0, seconds - Seconds(recipe)) / Math.Max(1, sampling.Count);
         StageRecipe Longer(StageRecipe stage) => stage with { Steps = stage.Steps + Count(left, speeds.Steps[stage.Name]) };
@@ -42,12 +50,21 @@ internal sealed class TimeBudget(RunSpeeds speeds, int heldOutPairs, int heldOut
     }
 
     /// <summary>The time that a run of the recipe is expected to take.</summary>
-    public double Seconds(Recipe recipe) => recipe.Stages.Sum(s => s.Steps * speeds.Steps[s.Name]) + MeasuringSeconds(recipe);
+    public double Seconds(Recipe recipe) =>
+        recipe.Stages.Sum(s => s.Steps * speeds.Steps[s.Name]) + MeasuringSeconds(recipe) + PreparingSeconds(recipe);
+
+    /// <summary>The part of it that goes into fitting probes.</summary>
+    public double PreparingSeconds(Recipe recipe) => speeds.Relevance + PairsOfProbe(recipe) * speeds.ProbedPair;
+
+    public int PairsOfProbe(Recipe recipe) => recipe.ProbeReader is null ? 0 : (int)recipe.Stages
+        .Where(s => s.Name == recipe.Control && s.Spec.Data == StepData.Pairs).Select(s => (long)s.Steps * s.Prompts)
+        .Append(Pairs).Append(recipe.Judge.Probe.Pairs).Min();
 
     /// <summary>The part of it that goes into checks of the judge and into the evaluation.</summary>
     public double MeasuringSeconds(Recipe recipe)
     {
-        var measured = recipe.Stages.Count(s => s.Spec.IsMeasured) * Math.Min(recipe.JudgedPairs ?? int.MaxValue, heldOutPairs);
+        var selecting = recipe.Stages.Where(s => s.Select == ModelSelection.HeldOut).Sum(s => 1 + s.Steps / s.MeasureEvery);
+        var measured = (recipe.Stages.Count(recipe.IsMeasured) + selecting) * Math.Min(recipe.JudgedPairs ?? int.MaxValue, heldOutPairs);
         var gated = recipe.Stages.Count(s => s.Spec.IsRollout) * Math.Min(recipe.Judge.GatePairs, heldOutPairs);
         // A preference stage scores its last step's pairs again, with its model and with the reference.
         var scored = recipe.Stages.Where(s => s.Spec.LearnsPreferences).Sum(s => 3 * s.Prompts);
@@ -71,6 +88,18 @@ internal sealed class TimeBudget(RunSpeeds speeds, int heldOutPairs, int heldOut
             Math.Min(most ?? int.MaxValue, Math.Max(fewest, Count(share * seconds, each)));
     }
 
+    // The control may stop only once it has seen all pairs of the probe.
+    private Recipe WithProbe(Recipe recipe, double seconds)
+    {
+        var probe = recipe.Judge.Probe;
+        if (!isSet("judge.probe.pairs") && recipe.Control is null)
+            probe = probe with { Pairs = Math.Min(probe.Pairs, Count(Supervised * seconds, speeds.ProbedPair)) };
+        StageRecipe Stopped(StageRecipe stage) =>
+            stage.Name != recipe.Control || stage.Select != ModelSelection.HeldOut || isSet($"stages.{stage.Name}.measure_every") ? stage
+                : stage with { MeasureEvery = Math.Clamp((Pairs + stage.Prompts - 1) / Math.Max(1, stage.Prompts), 1, stage.Steps) };
+        return recipe with { Judge = recipe.Judge with { Probe = probe }, Stages = [.. recipe.Stages.Select(Stopped)] };
+    }
+
     // Every evaluated model answers, and so does the one that the run starts from. All but the baseline are then judged against it.
     private double PromptSeconds(Recipe recipe) =>
         speeds.UntrainedAnswer + recipe.Stages.Count(s => s.IsEvaluated) * (speeds.Answer + speeds.JudgedPair);
@@ -80,11 +109,11 @@ internal sealed class TimeBudget(RunSpeeds speeds, int heldOutPairs, int heldOut
         if (stage.Spec.IsRollout)
             return FewestSteps;
         var alike = recipe.Stages.Count(s => s.Spec.Data == stage.Spec.Data);
-        var share = (stage.Spec.Data == StepData.Examples ? Supervised : Offline) / alike;
+        var share = (stage.Spec.Data == StepData.Examples ? Supervised : recipe.ProbeReader is null ? Offline : ProbeControl) / alike;
         return Math.Min(stage.Steps, Math.Max(FewestSteps, Count(share * seconds, speeds.Steps[stage.Name])));
     }
 
-    private bool IsOpen(StageRecipe stage, int index) => !new[] { stage.Name, $"{index}" }
+    private bool IsOpen(StageRecipe stage, int index) => stage.Kl != 0 && !new[] { stage.Name, $"{index}" }
         .Any(named => isSet($"stages.{named}.steps") || isSet($"stages.{named}.epochs"));
 
     private static int Count(double seconds, double each) => (int)Math.Min(Math.Round(seconds / each), int.MaxValue / 2);

@@ -20,10 +20,12 @@ internal static class JudgeCommand
         var judgeTemplate = CommonOptions.JudgeTemplate();
         var model = new ModelOptions();
         var command = new Command("judge", "Judge two responses to a prompt.") { prompt, a, b, judgeTemplate };
+        var probe = new ProbeOptions();
+        probe.AddTo(command);
         model.AddTo(command);
         command.SetAction(async (parse, cancellation) =>
         {
-            var resolved = model.Resolve(parse, parse.GetValue(judgeTemplate));
+            var resolved = probe.Resolve(parse).AppliedTo(model.Resolve(parse, parse.GetValue(judgeTemplate)));
             await using var loaded = await model.Open(parse, resolved);
             try
             {
@@ -36,7 +38,7 @@ internal static class JudgeCommand
                 }
                 foreach (var (template, j) in resolved.JudgeTemplates.Zip(verdict.Judgments))
                 {
-                    Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"template {template}"));
+                    Console.WriteLine(resolved.Probe is null ? $"template {template}" : "probe");
                     if (j.GradeFirst is not null)
                     {
                         Console.WriteLine(string.Create(CultureInfo.InvariantCulture,

@@ -48,6 +48,7 @@ internal sealed class ServeCommand
     };
     private readonly Option<bool> _config = SteeringOptions.GenerationConfigOption();
     private readonly GraderOption _graders = new("A reward function that decides tournaments, in place of the model.");
+    private readonly ProbeOptions _probe = new();
     private readonly ServingOptions _limits = new();
     private readonly ClusterChoice _cluster = new();
     private readonly DeviceOptions _device = new();
@@ -60,6 +61,7 @@ internal sealed class ServeCommand
             own._model, own._name, own._adapters, own._samples, own._listen, own._key, own._origins, own._template, own._judgeTemplate,
             own._graders.Option, own._keep, own._config,
         };
+        own._probe.AddTo(command);
         own._limits.AddTo(command);
         own._cluster.AddTo(command);
         own._device.AddTo(command);
@@ -117,6 +119,7 @@ internal sealed class ServeCommand
         {
             Samples = parse.GetValue(_samples),
             Graders = graders,
+            Judge = _probe.Resolve(parse),
             UsesGenerationConfig = parse.GetValue(_config),
             Template = parse.GetValue(_template),
             JudgeTemplate = parse.GetValue(_judgeTemplate),

@@ -11,6 +11,7 @@ using SelfJudge.Client.Train;
 using SelfJudge.CommandLine;
 using SelfJudge.Hosting;
 using SelfJudge.Preferences.Data;
+using SelfJudge.Preferences.Recipes;
 using SelfJudge.Preferences.Templates;
 
 namespace SelfJudge.Client.Answer;
@@ -42,6 +43,9 @@ internal sealed class SubmitCommand
         Description = "The name or .yaml file of a judge template. The default is the run's own, or hh-helpful for a model folder.",
     };
     private readonly GraderOption _graders = new("A reward function that chooses among the completions, in place of the model.");
+    private readonly Option<string[]> _stop = new("--stop") { Description = "A completion ends before this text. It may be repeated." };
+    private readonly ProbeOptions _probe = new();
+    private readonly SteeringOptions _steering = new();
     private readonly SamplingChoices _sampling = new();
     private readonly PriorChoices _prior = new();
     private readonly ClusterChoice _cluster = new();
@@ -54,9 +58,12 @@ internal sealed class SubmitCommand
         {
             own._prompts, own._samples, own._model, own._output, own._detach, own._template, own._judgeTemplate, own._graders.Option,
         };
+        own._probe.AddTo(command);
         own._cluster.AddTo(command);
         own._device.AddTo(command);
         own._sampling.AddTo(command);
+        command.Add(own._stop);
+        own._steering.AddTo(command);
         own._prior.AddTo(command);
         command.SetAction((parse, cancellation) => (parse.GetValue(own._detach), parse.GetValue(own._output)) switch
         {
@@ -78,7 +85,7 @@ internal sealed class SubmitCommand
         var rows = Read(parse, report).ToList();
         Say(report);
         var prompts = rows.Select(r => r.Prompt).ToList();
-        var model = ModelOf(parse).GradedBy(graders);
+        var model = ModelOf(parse, graders);
         Check(model, prompts);
         var submission = new Submission(prompts, model, model.Sampling, parse.GetValue(_samples), parse.GetValue(_sampling.Seed),
             model.Prior, file)
@@ -95,7 +102,7 @@ internal sealed class SubmitCommand
         var cluster = _cluster.OrLocal(parse);
         _ = _device.Resolve(parse, cluster);
         var path = parse.GetValue(_prompts)!;
-        var model = ModelOf(parse).GradedBy(_graders.Resolve(parse, cluster));
+        var model = ModelOf(parse, _graders.Resolve(parse, cluster));
         var report = new DataReport();
         var count = Check(model, Read(parse, report).Select(row => row.Prompt));
         Say(report);
@@ -129,10 +136,18 @@ internal sealed class SubmitCommand
         parse.GetValue(_graders.Option) is [_, ..] ? PreferenceFiles.StreamPromptsWithRows(parse.GetValue(_prompts)!, report)
             : PreferenceFiles.StreamPromptsWithIds(parse.GetValue(_prompts)!, report);
 
-    private SubmittedModel ModelOf(ParseResult parse)
+    private SubmittedModel ModelOf(ParseResult parse, IReadOnlyList<GraderRecipe> graders)
     {
         var model = NamedModel.Resolve(parse.GetValue(_model), parse.GetValue(_template), parse.GetValue(_judgeTemplate));
-        return model with { Sampling = _sampling.Resolve(parse, model.Sampling), Prior = _prior.Resolve(parse, model) };
+        model = _probe.Resolve(parse).AppliedTo(_steering.Configured(parse, model).GradedBy(graders), parse.GetValue(_samples) > 1);
+        var stop = parse.GetValue(_stop) ?? [];
+        return model with
+        {
+            Sampling = _sampling.Resolve(parse, model.Sampling),
+            Prior = _prior.Resolve(parse, model),
+            Steering = _steering.Resolve(parse, model),
+            Stop = stop.Contains("") ? throw new UserError("--stop: write at least one character") : stop,
+        };
     }
 
     private static void Say(DataReport report)

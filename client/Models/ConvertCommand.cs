@@ -60,6 +60,9 @@ internal static class ConvertCommand
                 ModelConversion.Convert(folder, onTop, parse.GetValue(merge), type == "bf16", target, shard ?? long.MaxValue);
             foreach (var loss in isGguf ? GgufExport.Losses(folder) : [])
                 Notes.Say($"note: {loss}");
+            if (ProbeFile.Find(onTop ?? folder) is { } probe)
+                Notes.Say($"note: its judge is a probe that reads {probe.ReaderPath}. For best of N, keep that model there or name a copy "
+                    + $"with --reader{(isGguf ? $", and add --probe {Path.Combine(onTop ?? folder, ProbeFile.Name)}" : "")}");
             var added = onTop is null ? "" : isGguf || parse.GetValue(merge) ? $" with {onTop} merged" : $" and, in adapter/, {onTop}";
             Console.WriteLine($"{folder}{added} in {target}, {type}");
         });

@@ -109,7 +109,7 @@ internal static class RunRecipe
 
     // The models of others by which stages judge and reward.
     private static IEnumerable<string> JudgeFolders(Recipe recipe) =>
-        recipe.Stages.Select(recipe.JudgeOf).OfType<JudgeRef.Folder>().Select(f => f.Path).Distinct();
+        recipe.Stages.Select(recipe.JudgeOf).Append(recipe.ProbeReader).OfType<JudgeRef.Folder>().Select(f => f.Path).Distinct();
 
     // Names become what they mean, paths absolute.
     private static Recipe Resolve(Recipe recipe, bool isPlan)
@@ -146,6 +146,11 @@ internal static class RunRecipe
             Judge = recipe.Judge with
             {
                 Templates = TemplatesOf(recipe.Judge.Templates),
+                Probe = recipe.Judge.Probe with
+                {
+                    Reader = recipe.Judge.Probe.Reader is { } reader
+                        ? ModelFolderOf(LocalPaths.OfModel(reader, withWeights: !isPlan), "judge.probe.reader") : null,
+                },
                 Endpoints = [.. recipe.Judge.Endpoints.Select(e => e with { Templates = TemplatesOf(e.Templates) })],
                 Graders = [.. recipe.Judge.Graders.Select(GraderFactory.Rooted)],
             },

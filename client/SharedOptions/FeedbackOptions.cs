@@ -9,7 +9,7 @@ using SelfJudge.Preferences.Settings;
 
 namespace SelfJudge.Client.SharedOptions;
 
-/// <summary>The options that give a run graders or a teacher. They stand for settings of its recipe.</summary>
+/// <summary>The options that give a run graders, a teacher or a distance. They stand for settings of its recipe.</summary>
 internal sealed class FeedbackOptions
 {
     private readonly GraderOption _graders = new("A reward function that judges the samples and measures the result. Beside --teacher it "
@@ -18,8 +18,12 @@ internal sealed class FeedbackOptions
         + "the model to answer and to judge, and the model judges the other prompts.", "--teacher");
     private readonly Option<int?> _labels = Options.OptionalNumber<int>("--labels",
         new SettingAttribute("The most prompts that --teacher is asked about.") { AtLeast = 1 });
+    private readonly Option<double?> _kl = Options.OptionalNumber<double>("--kl", Options.SettingOf<StageRecipe>(nameof(StageRecipe.Kl)),
+        "How far Self-Judge may move the model, in nats per answer. The default is 5 with a probe. With 0 only the judge is made.");
 
-    public void AddTo(Command command) => Array.ForEach<Option>([_graders.Option, _teacher.Option, _labels], command.Add);
+    public void AddTo(Command command) => Array.ForEach<Option>([_graders.Option, _teacher.Option, _labels, _kl], command.Add);
+
+    public double? Kl(ParseResult parse) => parse.GetValue(_kl);
 
     public bool HasGraders(ParseResult parse) => parse.GetValue(_graders.Option) is [_, ..];
 
@@ -32,7 +36,7 @@ internal sealed class FeedbackOptions
     {
         if (HasTeacher(parse) == parse.GetValue(_labels) is null)
             throw new UserError("--teacher and --labels go together: name who labels, and how many prompts");
-        if (!HasGraders(parse) && !HasTeacher(parse))
+        if (!HasGraders(parse) && !HasTeacher(parse) && Kl(parse) is null)
             return [];
         var graders = _graders.Resolve(parse, cluster);
         var word = parse.GetValue(_teacher.Option) is [(TeacherRecipe.Person or JudgeRef.Oracle.Word) and var named] ? named : null;
@@ -43,16 +47,26 @@ internal sealed class FeedbackOptions
         List<string> settings = all.Count > 0 ? [GraderSpec.Setting(all)] : [];
         // Settings of the teacher make sense only once it is there.
         var recipe = read([.. settings, .. own.Where(setting => !setting.Split('=')[0].Contains(".teacher.", StringComparison.Ordinal))]);
+        if (Kl(parse) is { } kl)
+            settings.AddRange(Bounded(recipe, kl));
+        if (!HasGraders(parse) && !HasTeacher(parse))
+            return settings;
         settings.AddRange(HasTeacher(parse) ? Taught(recipe, word ?? NameOf(teachers), parse.GetValue(_labels)!.Value) : Graded(recipe));
         if (graders.Count > 0 && recipe is { Evaluation.Judge: null, Data.WorldPairs: 0 })
             settings.Add($"evaluation.judge={NameOf(graders)}");
         // The model that the run starts from has not learned to judge.
-        else if (recipe is { Evaluation.Judge: null, Data.WorldPairs: 0 } && recipe.EvaluationJudge() is JudgeRef.Start)
+        else if (recipe is { Evaluation.Judge: null, Data.WorldPairs: 0, ProbeReader: null } && recipe.EvaluationJudge() is JudgeRef.Start)
             settings.Add($"evaluation.judge='{recipe.Stages[^1].Name}'");
         return settings;
 
         string NameOf(List<GraderRecipe> some) => some.SequenceEqual(all) ? GraderRecipe.All : $"'{GraderSum.Of(some).Judge.Name}'";
     }
+
+    // A distance takes the place of the recipe's own loss and labels.
+    private static List<string> Bounded(Recipe recipe, double kl) =>
+        recipe.Stages.Index().Where(stage => stage.Item.Spec.Keys.Contains("kl")).Select(stage => $"stages.{stage.Index}")
+            .SelectMany(stage => new[] { $"{stage}.loss={{}}", $"{stage}.labels={{}}", $"{stage}.kl={kl}" }).ToList() is [_, ..] settings
+            ? settings : throw new UserError($"--kl: the recipe {recipe.Name} has no self-judge stage; take one that has, such as graded");
 
     private static List<string> Graded(Recipe recipe)
     {
@@ -70,6 +84,7 @@ internal sealed class FeedbackOptions
 
     private static string[] Taught(Recipe recipe, string teacher, int labels) =>
         recipe.Stages.Index().LastOrDefault(stage => stage.Item.Spec.Keys.Contains("teacher")) is { Item: not null, Index: var last }
-            ? ["judge.form=pointwise", $"stages.{last}.teacher={{grader: {teacher}, labels: {labels}}}"]
+            ? [$"judge.form={(recipe.ProbeReader is null ? "pointwise" : "probe")}",
+                $"stages.{last}.teacher={{grader: {teacher}, labels: {labels}}}"]
             : throw new UserError($"--teacher: the recipe {recipe.Name} has no self-judge stage; take one that has, such as graded");
 }

@@ -41,7 +41,11 @@ internal static class RunExecutor
         if (cluster is null)
         {
             using var stop = new RunStop(run, folder, cancellation);
-            return await Follow(run, folder, () => RemoteRun.GetStatus(run), CancellationToken.None);
+            var code = await Follow(run, folder, () => RemoteRun.GetStatus(run), CancellationToken.None);
+            // An open label page then gets the answers before and after, and keeps showing them.
+            if (code == Succeeded && recipe.Stages.Any(s => s.Teacher is { IsPerson: true }))
+                await Task.Delay(TimeSpan.FromSeconds(5), cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            return code;
         }
         // Whatever becomes of this console.
         session.HandOver(true);

@@ -19,6 +19,7 @@ internal static class RunView
     private static readonly (string Metric, string Label, string Format)[] Shown =
     [
         ("rewards/score", "score", "0.000"), ("teacher/labels", "labels", "0"), ("teacher/judge_accuracy", "judge agrees", "0.00"),
+        ("policy/kl", "KL", "0.00"), ("completions/relevance", "relevance", "0.00"),
         ("loss", "loss", "0.000"), ("loss/response", "response loss", "0.000"), ("loss/judge_token", "judge loss", "0.000"),
             ("loss/grade", "grade loss", "0.000"), ("judge/accuracy", "judge accuracy", "0.000"),
         ("rewards/margins", "margin", "0.000"), ("rewards/accuracies", "reward accuracy", "0.00"), ("objective/kl", "KL", "0.00"),
@@ -132,7 +133,8 @@ internal static class RunView
     }
 
     private static IEnumerable<(string Label, string Value)> Figures(RunStatus s) =>
-        Shown.Where(f => s.Metrics.ContainsKey(f.Metric)).Select(f => (f.Label, s.Metrics[f.Metric].ToString(f.Format)));
+        Shown.Where(f => s.Metrics.ContainsKey(f.Metric)).Select(f => (f.Label, s.Metrics[f.Metric].ToString(f.Format)))
+            .DistinctBy(f => f.Label);
 
     private static string Progress(int step, int steps)
     {

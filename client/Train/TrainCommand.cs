@@ -25,7 +25,7 @@ internal static class TrainCommand
             "Preference data, files or folders, in place of the data that the recipe names.",
             AllowMultipleArgumentsPerToken = true
         };
-        var form = new JudgeFormOption();
+        var form = new JudgeFormOption(hasProbe: true);
         var feedback = new FeedbackOptions();
         var columns = CommonOptions.Columns();
         var settings = CommonOptions.Settings();

@@ -1,4 +1,5 @@
 using SelfJudge.Preferences.Judging;
+using SelfJudge.Preferences.Probes;
 using SelfJudge.Preferences.Sampling;
 using SelfJudge.Preferences.Settings;
 using SelfJudge.Preferences.Templates;
@@ -92,6 +93,10 @@ public sealed record TournamentRequest
     /// <summary>The places of the responses that never left their thoughts, and so lose to any other.</summary>
     [Id(15)]
     public IReadOnlyList<int>? Unanswered { get; init; }
+
+    /// <summary>As <see cref="Scoring.Probe"/>.</summary>
+    [Id(16)]
+    internal Probe? Probe { get; init; }
 }
 
 /// <summary>How the completions' likelihood counts in their matches (<see cref="MatchPrior"/>).</summary>

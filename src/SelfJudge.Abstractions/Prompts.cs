@@ -89,6 +89,16 @@ public sealed record PromptRequest
     /// <summary>Whether the judge reads the thoughts of a model that thinks aloud, and not only its answer.</summary>
     [Id(21)]
     public bool JudgeReadsThoughts { get; init; }
+
+    /// <summary>Null if nothing is known of the judge but its name.</summary>
+    [Id(22)]
+    internal Scoring? Scoring { get; init; }
+
+    [Id(23)]
+    internal ReplySteering? Steering { get; init; }
+
+    [Id(24)]
+    internal IReadOnlyList<string>? Stop { get; init; }
 }
 
 /// <summary>What is said of a prompt's completions: what in a stage's training judges its samples.</summary>
@@ -263,6 +273,14 @@ public sealed record TripletBatch
     /// <summary>Null but for the prompts of <see cref="TripletRequest.ShownPrompts"/>.</summary>
     [Id(13)]
     public ShownPrompt? Shown { get; init; }
+
+    /// <summary>Null unless <see cref="Scoring.SendsScores"/>.</summary>
+    [Id(14)]
+    internal List<ScoredCompletion>? Scored { get; init; }
+
+    /// <summary>How each completion begins; null unless <see cref="Scoring.WatchesRelevance"/>.</summary>
+    [Id(15)]
+    internal List<string>? Openings { get; init; }
 }
 
 /// <summary>A completion and what it is worth by the stage's feedback.</summary>

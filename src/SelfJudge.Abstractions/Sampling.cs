@@ -43,6 +43,14 @@ public sealed record SampleRequest(
     /// <summary>Whether completions get their <see cref="Completion.Answer"/>.</summary>
     [Id(6)]
     public bool SeparatesThoughts { get; init; }
+
+    /// <summary>As <see cref="ReplyRequest.Steering"/>.</summary>
+    [Id(7)]
+    internal ReplySteering? Steering { get; init; }
+
+    /// <summary>As <see cref="ReplyRequest.Stop"/>.</summary>
+    [Id(8)]
+    internal IReadOnlyList<string>? Stop { get; init; }
 }
 
 /// <summary>Completions in the order of the seeds, and the prompt as the policy saw it.</summary>

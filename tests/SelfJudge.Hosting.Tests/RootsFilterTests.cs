@@ -22,6 +22,7 @@ public sealed class RootsFilterTests
             "JudgeRequest.Templates",
             "ModelPart.file", "ModelPart.folder", // of what a RunRequest named that the trainer was asked about before, and nothing else
             "ModelReference.DialogueTemplate", "ModelReference.Folder",
+            "Probe.ReaderPath", // a host only repeats it in a message
             "PromptRequest.JudgeTemplates", // goes on in a CompareRequest
             "RunRequest.Folder", "RunRequest.Recipe",
             "TemplateFiles.Hashes",

@@ -22,11 +22,11 @@ internal sealed class Answerer(SubmittedModel model, SamplingOptions sampling, i
         sampling = Hashed(sampling),
         samples,
         seed,
-    }) + Hashed(prior, model) + model.GradersText);
+    }) + Hashed(prior, model) + model.GradersText + Newer(model));
 
     /// <summary>The job as the first release named it. Null with a prior or graders, which that release did not have.</summary>
     /// <param name="template">A dialogue template in place of the model's.</param>
-    public string? FirstReleaseJob(string? template = null) => prior.IsUsed || model.Graders is not null ? null
+    public string? FirstReleaseJob(string? template = null) => prior.IsUsed || model.Graders is not null || Newer(model) != "" ? null
         : HashOf(JsonSerializer.Serialize(new
         {
             model.Name,
@@ -47,7 +47,8 @@ internal sealed class Answerer(SubmittedModel model, SamplingOptions sampling, i
     public IReadOnlyList<int> CutPrompts(IEnumerable<IReadOnlyList<Turn>> prompts) => model.CutPrompts(prompts, sampling.MaxNewTokens);
 
     /// <summary>A client for the model with this prior, not opened yet.</summary>
-    public ModelClient Client(IGrainFactory grains) => new(grains, model with { Prior = prior });
+    public ModelClient Client(IGrainFactory grains) =>
+        new(grains, (samples > 1 ? new JudgeChoice().AppliedTo(model) : model with { Probe = null }) with { Prior = prior });
 
     /// <summary>The samples that <c>Play</c> would draw, unjudged.</summary>
     public Task<SampleResponse> Sample(ModelClient client, int index, IReadOnlyList<Turn> prompt, CancellationToken cancellation) =>
@@ -75,6 +76,9 @@ internal sealed class Answerer(SubmittedModel model, SamplingOptions sampling, i
         ["TopK"] = sampling.TopK,
         ["MaxNewTokens"] = sampling.MaxNewTokens,
     };
+
+    private static string Newer(SubmittedModel model) =>
+        model.ProbeText() + (model is { Steering: null, Stop: [] } ? "" : JsonSerializer.Serialize(new { model.Steering, model.Stop }));
 
     private static string Hashed(MatchPrior prior, SubmittedModel model)
     {

@@ -48,7 +48,12 @@ internal static class NamedModel
                     ModelFolder.Check(folder, part.DialogueTemplate);
                 else if (model.Chain.FirstOrDefault(p => p.BaseId is null)?.Folder is { } baseFolder)
                     AdapterFolder.Check(folder, ModelFolder.ReadConfig(baseFolder));
-        return model with { Chain = WithContent(model.Chain), Reference = WithContent(model.Reference) };
+        return model with
+        {
+            Chain = WithContent(model.Chain),
+            Reference = WithContent(model.Reference),
+            Probe = judgeTemplate is null ? ProbeFile.Find(model.Name) ?? model.Probe : null,
+        };
     }
 
     /// <exception cref="UserError">There is no completed run.</exception>
@@ -110,6 +115,7 @@ internal static class NamedModel
         {
             Prior = recipe.Evaluation?.Prior ?? new(),
             Reference = Chain(result?.From),
+            Probe = result is null ? ProbeFile.Find(folder.Path) : null,
         };
     }
 

@@ -2,6 +2,7 @@ using SelfJudge.Abstractions;
 using SelfJudge.Modeling.Checkpoints;
 using SelfJudge.Modeling.Tokenizers;
 using SelfJudge.Preferences.Judging;
+using SelfJudge.Preferences.Probes;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Preferences.Sampling;
 using SelfJudge.Preferences.Templates;
@@ -35,7 +36,19 @@ internal sealed record SubmittedModel(string Name, IReadOnlyList<ModelReference>
 
     public string Id => Chain[^1].Id;
 
-    public string JudgeId => Graders ?? Id;
+    /// <summary>The texts before which the answers of a batch end.</summary>
+    public IReadOnlyList<string> Stop { get; init; } = [];
+
+    /// <summary>The probe that judges in the place of its templates; null if there is none.</summary>
+    public Probe? Probe { get; init; }
+
+    /// <summary>The probe's reader, if that is not the model itself without its adapter.</summary>
+    public ModelReference? Reader { get; init; }
+
+    public string JudgeId => Graders ?? (Probe is null ? Id : Reader?.Id ?? BaseId);
+
+    /// <summary>What its probe is, so that a file is not continued with another; empty without one.</summary>
+    public string ProbeText() => Probe?.ToJson() + Reader?.Id;
 
     /// <summary>Graders alone, which can only judge.</summary>
     public static SubmittedModel Of(IReadOnlyList<GraderRecipe> graders) => new SubmittedModel("", [], [], new()).GradedBy(graders);
@@ -43,6 +56,8 @@ internal sealed record SubmittedModel(string Name, IReadOnlyList<ModelReference>
     /// <summary>The model with graders in place of its own judgment, if there are any.</summary>
     public SubmittedModel GradedBy(IReadOnlyList<GraderRecipe> graders) => graders.Count == 0 ? this : this with
     {
+        Probe = null,
+        Reader = null,
         Graders = GraderSum.Of(graders).Judge.Name,
         GradersText = RecipeFile.RenderValue(graders.Select(grader => grader with { Directory = null }).ToList()),
     };

@@ -1,14 +1,16 @@
 using System.Runtime.CompilerServices;
 using SelfJudge.Abstractions;
 using SelfJudge.Answering.Models;
+using SelfJudge.Grains.Judging;
 using SelfJudge.Grains.Prompts;
-using SelfJudge.Grains.Replicas;
 using SelfJudge.Preferences.Feedback;
 using SelfJudge.Preferences.Judging;
+using SelfJudge.Preferences.Probes;
 using SelfJudge.Preferences.Randomness;
 using SelfJudge.Preferences.Sampling;
 using SelfJudge.Preferences.Templates;
 using SelfJudge.Preferences.Tournaments;
+using SelfJudge.Runs.Judging;
 
 namespace SelfJudge.Answering.Replies;
 
@@ -29,15 +31,21 @@ internal sealed class ModelClient(IGrainFactory grains, SubmittedModel model, bo
 
     private readonly HostPool _hosts = new(grains, ModelsOf(model, isOneEnough), model.JudgeTemplates, isOneEnough);
 
+    private readonly Lock _fitting = new();
+    private Task<Probe?>? _probe;
     private int _asked = -1;
 
     public SubmittedModel Model => model;
 
     private PriorRequest? Prior => PriorRequest.Of(model.Prior, model.Reference is [.., var reference] ? reference.Id : null);
 
-    /// <summary>Loads the model.</summary>
+    /// <summary>Loads the model, and fits its probe if that is still to be done.</summary>
     /// <exception cref="UserError">There is no model host.</exception>
-    public Task Open() => _hosts.Open();
+    public async Task Open()
+    {
+        await _hosts.Open();
+        await Probe();
+    }
 
     public void Dispose() => _hosts.Dispose();
 
@@ -89,7 +97,7 @@ internal sealed class ModelClient(IGrainFactory grains, SubmittedModel model, bo
     /// <param name="key">Names the grain. Callers that use one key at the same time share the work.</param>
     /// <param name="index">The prompt's place in its batch.</param>
     public Task<PromptOutcome> Best(string key, int index, IReadOnlyList<Turn> prompt, int samples, ulong seed, SamplingOptions sampling,
-        CancellationToken cancellation) => Ask(host => grains.GetGrain<IPromptGrain>(key).Play(new PromptRequest
+        CancellationToken cancellation) => AskJudge((host, probe) => grains.GetGrain<IPromptGrain>(key).Play(new PromptRequest
         {
             Index = index,
             Turns = prompt,
@@ -102,6 +110,9 @@ internal sealed class ModelClient(IGrainFactory grains, SubmittedModel model, bo
             Sampling = sampling,
             Seed = seed,
             Prior = Prior,
+            Scoring = new Scoring(Scorer.None) { Probe = probe },
+            Steering = model.Steering,
+            Stop = [.. model.Stop],
         }, cancellation), cancellation);
 
     /// <summary>Plays the tournament of a dialogue's whole samples, with the likelihood prior of the model's run.</summary>
@@ -127,7 +138,7 @@ internal sealed class ModelClient(IGrainFactory grains, SubmittedModel model, bo
         if (responses.Count == 1)
             return Bracket.Of(1, seed);
         var key = $"reply/{Guid.NewGuid():N}";
-        var playing = Ask(host => grains.GetGrain<ITournamentGrain>(key).Play(new TournamentRequest
+        var playing = AskJudge((host, probe) => grains.GetGrain<ITournamentGrain>(key).Play(new TournamentRequest
         {
             JudgeHost = host,
             JudgeModel = model.JudgeId,
@@ -138,6 +149,7 @@ internal sealed class ModelClient(IGrainFactory grains, SubmittedModel model, bo
             Seed = Seeds.Derive(seed, "bracket"),
             Cohort = null,
             Priors = priors,
+            Probe = probe,
         }, cancellation), cancellation);
         while (watch is not null && await Task.WhenAny(playing, Task.Delay(WatchPeriod, CancellationToken.None)) != playing)
         {
@@ -151,14 +163,18 @@ internal sealed class ModelClient(IGrainFactory grains, SubmittedModel model, bo
     }
 
     public Task<PairJudgment> Judge(IReadOnlyList<Turn> prompt, string first, string second, CancellationToken cancellation) =>
-        Ask(host => new ReplicaJudge(grains.GetGrain<IJudgeReplicaGrain>(host), model.JudgeId, model.JudgeTemplates)
-            .Judge(prompt, first, second, cancellation), cancellation);
+        AskJudge(async (host, probe) => (await new RemoteJudge(grains, host, model.JudgeId, model.JudgeTemplates, probe)
+            .Compare(new Candidates(prompt, [first, second]), [(0, 1)], null, cancellation)).Pairs[0], cancellation);
 
     public Task<LogProbsResponse> LogProbs(LogProbsRequest request, CancellationToken cancellation) =>
         Ask(host => grains.GetGrain<IPolicyReplicaGrain>(host).LogProbs(request, cancellation), cancellation);
 
     private static IReadOnlyList<ModelReference> ModelsOf(SubmittedModel model, bool isOneEnough) =>
-        !isOneEnough && model.Prior is { IsUsed: true, Of: PriorModel.Reference } ? [.. model.Chain, .. model.Reference] : model.Chain;
+    [
+        .. model.Chain,
+        .. !isOneEnough && model.Prior is { IsUsed: true, Of: PriorModel.Reference } ? model.Reference : [],
+        .. new[] { model.Reader }.OfType<ModelReference>(),
+    ];
 
     private static IEnumerable<ulong> DerivedSeeds(ulong seed, int samples) =>
         Enumerable.Range(0, samples).Select(i => Seeds.Derive(seed, i));
@@ -166,6 +182,31 @@ internal sealed class ModelClient(IGrainFactory grains, SubmittedModel model, bo
     private async Task<IReadOnlyList<double>?> Priors(IReadOnlyList<ReplyEnd> samples, CancellationToken cancellation) =>
         samples.Count == 1 || Prior is not { } prior ? null
         : await prior.Weigh([.. samples.Select(s => (s.Ids, s.LogProb))], asked => LogProbs(asked, cancellation));
+
+    private async Task<T> AskJudge<T>(Func<string, Probe?, Task<T>> question, CancellationToken cancellation)
+    {
+        var probe = await Probe().WaitAsync(cancellation);
+        return await Ask(host => question(host, probe), cancellation);
+    }
+
+    // One host fits it for all. After a failure, the next request tries again.
+    private Task<Probe?> Probe()
+    {
+        lock (_fitting)
+            return _probe is { IsFaulted: false } ? _probe
+                : _probe = model.Probe is { Relevance: null } ? Ask(Fit, CancellationToken.None) : Task.FromResult(model.Probe);
+    }
+
+    private async Task<Probe?> Fit(string host)
+    {
+        var probe = model.Probe!;
+        await foreach (var (done, fitted) in grains.GetGrain<IComparingGrain>(host).FitRelevance(model.JudgeId, default))
+            if (fitted is null)
+                Notes.Say($"{RelevanceFit.Activity}, once for this model: {done}/{RelevanceFit.Prompts}");
+            else
+                probe = probe with { Relevance = fitted.Relevance };
+        return probe;
+    }
 
     private Task<T> Ask<T>(Func<string, Task<T>> question, CancellationToken cancellation) =>
         _hosts.Run(isOneEnough ? 0 : Interlocked.Increment(ref _asked) & 0xFFFFFF, question, cancellation).WaitAsync(cancellation);

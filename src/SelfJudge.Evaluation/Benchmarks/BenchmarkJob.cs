@@ -50,7 +50,8 @@ internal sealed class BenchmarkJob(JudgedBenchmark benchmark, IReadOnlyList<Open
         string prepared)
     {
         var judging = JsonSerializer.Serialize<object[]>(
-            [benchmark.Name, named.Name, named.Source.Models.Select(m => m.Id), named.Templates.Select(Answerer.ContentOf), prepared]);
+            [benchmark.Name, named.Name, named.Source.Models.Select(m => m.Id), named.Templates.Select(Answerer.ContentOf),
+                prepared + named.Model?.ProbeText()]);
         var rows = new List<JsonElement>();
         foreach (var model in models)
         {

@@ -1,6 +1,5 @@
 using Microsoft.Extensions.AI;
 using SelfJudge.Abstractions;
-using SelfJudge.Answering.Models;
 using SelfJudge.Answering.Replies;
 using SelfJudge.Evaluation.Comparisons;
 using SelfJudge.Preferences.Judging;
@@ -32,7 +31,7 @@ internal sealed class BenchmarkJudge : IDisposable
     {
         if (named.Source.Endpoint is { } endpoint)
             return new BenchmarkJudge(named, name, ChatEndpoint.Judge(endpoint), ChatEndpoint.Open(endpoint));
-        var model = new ModelClient(await grains(), new SubmittedModel(name, named.Source.Models, named.Templates, new()).Uncut());
+        var model = new ModelClient(await grains(), named.Model!.Uncut());
         await model.Open();
         return new BenchmarkJudge(named, name, model, new ModelChatClient(() => Task.FromResult(model), name, samples: 1));
     }

@@ -41,7 +41,7 @@ internal sealed class ComparisonJob : IDisposable
                 Inconsistent = $"{inconsistent}",
                 Answers = answers,
                 Jobs = _submissions.Select(s => s?.Job)
-            }) + judge.Graders?.GradersText);
+            }) + judge.Graders?.GradersText + judge.Model?.ProbeText());
         var earlier = Answerer.HashOf(JsonSerializer.Serialize(new
         {
             A = sides[0].Name,

@@ -15,6 +15,9 @@ internal sealed record NamedJudge(string Name, IReadOnlyList<string> Templates, 
     /// <summary>Set if the judge is graders, which a silo runs.</summary>
     public SubmittedModel? Graders { get; private init; }
 
+    /// <summary>Set if the judge is a model of ours.</summary>
+    public SubmittedModel? Model { get; private init; }
+
     public static NamedJudge Of(IReadOnlyList<GraderRecipe> graders)
     {
         var graded = SubmittedModel.Of(graders);
@@ -24,12 +27,15 @@ internal sealed record NamedJudge(string Name, IReadOnlyList<string> Templates, 
     /// <param name="named">oracle, an http(s) address, a run, or a model folder.</param>
     /// <exception cref="UserError">There is no such model or template, or something does not go with the judge named.</exception>
     public static NamedJudge Resolve(string named, string? model, string? keyVariable, IReadOnlyList<string> templates,
-        string? dialogueTemplate = null)
+        string? dialogueTemplate = null, JudgeChoice? choice = null)
     {
         var judge = JudgeRef.ParseOption(named, new JudgeEndpoint { Model = model ?? "", KeyEnv = keyVariable });
         if (judge is not JudgeRef.Endpoint && (model ?? keyVariable) is not null)
             throw new UserError($"{(model is null ? "--judge-key-env" : "--judge-model")} belongs to a judge of the form https://HOST/v1, "
                 + $"and --judge is {named}");
+        choice ??= new JudgeChoice();
+        if (judge is not JudgeRef.Folder && choice != new JudgeChoice())
+            throw new UserError("--judge-form, --probe, --reader and --relevance go with a judge that is a run or a model folder");
         if (judge is JudgeRef.Oracle or JudgeRef.Registered)
             return templates.Count == 0 ? OfKind(judge)
                 : throw new UserError($"--judge-template: {(judge is JudgeRef.Oracle ? "the oracle" : judge.Name)} has no templates");
@@ -39,8 +45,12 @@ internal sealed record NamedJudge(string Name, IReadOnlyList<string> Templates, 
         var submitted = NamedModel.Resolve(named, dialogueTemplate, null, option: "--judge");
         if (PointwiseTemplates.FindProblem(templates, null) is { } mixed)
             throw new UserError($"--judge-template: {mixed}");
-        return new NamedJudge(submitted.Name, templates.Count > 0 ? templates : submitted.JudgeTemplates,
-            JudgeCatalog.OfModels(submitted.Chain));
+        var own = choice.AppliedTo(templates.Count > 0 ? new SubmittedModel(submitted.Name, submitted.Chain, templates, new())
+            : new SubmittedModel(submitted.Name, submitted.Chain, submitted.JudgeTemplates, new()) { Probe = submitted.Probe });
+        return new NamedJudge(own.Name, own.Probe is null ? own.JudgeTemplates : ["probe"], JudgeCatalog.OfModels(own.Chain))
+        {
+            Model = own,
+        };
     }
 
     /// <summary>What is to be said of its independence; null where there is nothing.</summary>
@@ -58,7 +68,7 @@ internal sealed record NamedJudge(string Name, IReadOnlyList<string> Templates, 
     {
         if (Graders is null && JudgeCatalog.OpenExternal(Source) is { } external)
             return external;
-        var model = new ModelClient(await grains(), Graders ?? new SubmittedModel(Name, Source.Models, Templates, new()));
+        var model = new ModelClient(await grains(), Graders ?? Model!);
         await model.Open();
         return model;
     }

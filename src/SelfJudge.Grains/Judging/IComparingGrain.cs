@@ -1,5 +1,6 @@
 using SelfJudge.Abstractions;
 using SelfJudge.Preferences.Judging;
+using SelfJudge.Preferences.Probes;
 using SelfJudge.Preferences.Sampling;
 using SelfJudge.Preferences.Templates;
 
@@ -14,6 +15,10 @@ internal interface IComparingGrain : IGrainWithStringKey
 
     [Alias("Score"), ResponseTimeout(LongCalls.Limit)]
     Task<double?[]> Score(ScoreRequest request, CancellationToken cancellation);
+
+    /// <summary>Yields the number of prompts that are done, and in the end a probe that has the relevance head.</summary>
+    [Alias("FitRelevance")]
+    IAsyncEnumerable<(int Done, Probe? Fitted)> FitRelevance(string model, CancellationToken cancellation);
 }
 
 /// <summary>The arguments of <see cref="IJudge.Compare"/> as they travel, with the judge's id and templates.</summary>
@@ -25,7 +30,8 @@ internal sealed record CompareRequest(
     [property: Id(3)] IReadOnlyList<string> Texts,
     [property: Id(4)] List<(int First, int Second)> Pairs,
     [property: Id(5)] Cohort? Cohort,
-    [property: Id(6)] List<ResponseIds>? Sampled)
+    [property: Id(6)] List<ResponseIds>? Sampled,
+    [property: Id(7)] Probe? Probe = null)
 {
     public static Candidates CandidatesOf(IReadOnlyList<Turn> turns, IReadOnlyList<string> texts, IReadOnlyList<ResponseIds>? sampled) =>
         new(turns, texts) { Ids = sampled is [var first, ..] ? new SampledIds(first.Prompt, [.. sampled.Select(s => s.Response)]) : null };
@@ -37,13 +43,14 @@ internal sealed record CompareResponse([property: Id(0)] List<Verdict> Verdicts,
 
 [GenerateSerializer, Immutable, Alias("sj.Grade")]
 internal record struct GradeSurrogate([property: Id(0)] double[] Values, [property: Id(1)] string?[] Principles,
-    [property: Id(2)] double? LogProb);
+    [property: Id(2)] double? LogProb, [property: Id(3)] double? Relevance);
 
 [RegisterConverter]
 internal sealed class GradeConverter : IConverter<Grade, GradeSurrogate>
 {
     public Grade ConvertFromSurrogate(in GradeSurrogate surrogate) =>
-        new(surrogate.Values) { Principles = surrogate.Principles, LogProb = surrogate.LogProb };
+        new(surrogate.Values) { Principles = surrogate.Principles, LogProb = surrogate.LogProb, Relevance = surrogate.Relevance };
 
-    public GradeSurrogate ConvertToSurrogate(in Grade value) => new([.. value.Values], [.. value.Principles], value.LogProb);
+    public GradeSurrogate ConvertToSurrogate(in Grade value) =>
+        new([.. value.Values], [.. value.Principles], value.LogProb, value.Relevance);
 }

@@ -18,6 +18,12 @@ internal sealed record ComparedCompletions(Bracket Bracket, IReadOnlyList<Triple
     /// <summary>What graders said; null if the judge is of another kind.</summary>
     public GraderScores? Scores { get; init; }
 
+    /// <summary>What a step logs of the scores.</summary>
+    public Dictionary<string, double> Figures { get; init; } = [];
+
+    /// <summary>As <see cref="TripletBatch.Scored"/>.</summary>
+    public List<ScoredCompletion>? Scored { get; init; }
+
     /// <summary>Adds the scores of graders. Nothing is learned from a completion that none of them scored.</summary>
     public ComparedCompletions With(GraderScores scores, SampleResponse sampled)
     {

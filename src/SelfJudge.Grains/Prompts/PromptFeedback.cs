@@ -3,7 +3,6 @@ using SelfJudge.Grains.Judging;
 using SelfJudge.Preferences.Feedback;
 using SelfJudge.Preferences.Judging;
 using SelfJudge.Preferences.Randomness;
-using SelfJudge.Preferences.Recipes;
 using SelfJudge.Preferences.Sampling;
 using SelfJudge.Preferences.Tournaments;
 
@@ -21,8 +20,7 @@ internal sealed class PromptFeedback(IGrainFactory grains, string key, PromptReq
 
     private string Prompt => request.Turns[^1].Content;
 
-    // The sampled ids are then not what the judge reads.
-    private bool HasThoughts => sampled.Completions.Any(c => c.Answer is not null);
+    private PromptScores Scores => field ??= new(grains, request, sampled, _candidates, cancellation);
 
     private ulong BracketSeed => Seeds.Derive(request.Seed, "bracket");
 
@@ -31,15 +29,21 @@ internal sealed class PromptFeedback(IGrainFactory grains, string key, PromptReq
     public async Task<ComparedCompletions> Get()
     {
         var priors = await Priors();
-        if (GraderSum.Parse(request.JudgeModel) is not { } graders)
-            return await Compare(priors);
-        // Graders are asked once, and everything else follows from their scores.
-        var ids = new SampledIds(sampled.PromptIds, [.. sampled.Completions.Select(c => c.Ids)]);
-        var scores = await graders.Score(Graders(), _candidates with { Ids = ids }, cancellation);
-        _judge = scores;
-        var compared = request.Feedback is FeedbackKind.Tournament or FeedbackKind.RejectionSampling ? await Compare(priors)
-            : Rewarded(scores.Rewards, priors);
-        return compared.With(scores, sampled);
+        if (await Scores.Get() is not { } grades)
+            return await Compare(priors) with { Figures = Scores.Figures };
+        _judge = new GivenGrades(grades);
+        var scores = UnansweredLast([.. grades.Select((grade, i) => grade.Values.Average() + (priors?[i] ?? 0))]);
+        // In GRPO a grader's score is the reward, as in TRL, and a model's decides matches.
+        var plays = request.Feedback is FeedbackKind.Tournament or FeedbackKind.RejectionSampling
+            || request.Feedback == FeedbackKind.WinShare && Scores.OfGraders is null;
+        var compared = (plays ? await Compare(priors) : ComparedCompletions.Of(scores, [], sampled, Prompt)) with
+        {
+            Figures = Scores.Figures,
+            Scored = request.Scoring?.SendsScores != true ? null
+                : [.. sampled.Completions.Select((c, i) =>
+                    new ScoredCompletion(sampled.PromptIds, c, grades[i].Values.Average(), scores[i]))],
+        };
+        return Scores.OfGraders is { } graders ? compared.With(graders, sampled) : compared;
     }
 
     private Task<ComparedCompletions> Compare(IReadOnlyList<double>? priors) => request.Feedback switch
@@ -47,12 +51,8 @@ internal sealed class PromptFeedback(IGrainFactory grains, string key, PromptReq
         FeedbackKind.Tournament => PlayBracket(priors),
         FeedbackKind.RejectionSampling => Accept(priors),
         FeedbackKind.WinShare => ShareWins(priors),
-        FeedbackKind.RewardModel => Reward(priors),
         _ => RewardAgainstBlank(priors),
     };
-
-    private Func<string, IGrader> Graders() =>
-        request.Training is { RunId: var run } ? RemoteGrader.OfRun(grains, run) : RemoteGrader.OnHost(grains, request.JudgeHost);
 
     private async Task<ComparedCompletions> PlayBracket(IReadOnlyList<double>? priors)
     {
@@ -76,17 +76,6 @@ internal sealed class PromptFeedback(IGrainFactory grains, string key, PromptReq
         return ComparedCompletions.Of(matches, RequiresAgreement, sampled, Prompt);
     }
 
-    private async Task<ComparedCompletions> Reward(IReadOnlyList<double>? priors)
-    {
-        var asked = new RewardRequest(request.JudgeModel, request.Turns,
-            [.. sampled.Completions.Select(c => new RewardCandidate(c.JudgedText(), c.Finish == FinishReason.Stop, c.Ids))],
-            request.Cohort?.For("reward"), sampled.PromptIds, HasThoughts ? null : sampled.Tokenizer);
-        return Rewarded(await grains.GetGrain<IJudgeReplicaGrain>(request.JudgeHost).Reward(asked, cancellation), priors);
-    }
-
-    private ComparedCompletions Rewarded(IReadOnlyList<double> rewards, IReadOnlyList<double>? priors) =>
-        ComparedCompletions.Of(UnansweredLast(priors is null ? rewards : [.. rewards.Zip(priors, (r, p) => r + p)]), [], sampled, Prompt);
-
     private List<double> UnansweredLast(IReadOnlyList<double> rewards) =>
         [.. rewards.Select((reward, i) => _unanswered.Contains(i) ? rewards.Min() - 1 : reward)];
 
@@ -98,9 +87,8 @@ internal sealed class PromptFeedback(IGrainFactory grains, string key, PromptReq
         return ComparedCompletions.Of(UnansweredLast(rewards), verdicts, sampled, Prompt);
     }
 
-    private Task<Bracket> Tournament(TripletPattern pattern, IReadOnlyList<double>? priors) => _judge is GraderScores
-        ? JudgeFeedback.Tournament(new Matches(_judge, _candidates, priors, null), BracketSeed, pattern, request.Revision, null,
-            cancellation)
+    private Task<Bracket> Tournament(TripletPattern pattern, IReadOnlyList<double>? priors) => _judge is GivenGrades
+        ? JudgeFeedback.Tournament(MatchesOf(priors), BracketSeed, pattern, request.Revision, null, cancellation)
         : grains.GetGrain<ITournamentGrain>(key).Play(new TournamentRequest
         {
             JudgeHost = request.JudgeHost,
@@ -114,8 +102,9 @@ internal sealed class PromptFeedback(IGrainFactory grains, string key, PromptReq
             Pattern = pattern,
             Priors = priors,
             Revision = request.Revision,
-            Sampled = request.JudgeIsReference && !HasThoughts ? [.. sampled.Completions.Select(IdsOf)] : null,
+            Sampled = request.JudgeIsReference && !Scores.HasThoughts ? [.. sampled.Completions.Select(IdsOf)] : null,
             Unanswered = _unanswered,
+            Probe = request.Scoring?.Probe,
         }, cancellation);
 
     private async Task<IReadOnlyList<double>?> Priors() => request.Prior is not { } prior ? null

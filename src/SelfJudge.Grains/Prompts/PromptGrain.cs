@@ -7,6 +7,7 @@ using SelfJudge.Grains.Monitoring;
 using SelfJudge.Preferences.Randomness;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Preferences.Sampling;
+using SelfJudge.Preferences.Statistics;
 using SelfJudge.Runs.Stages;
 
 namespace SelfJudge.Grains.Prompts;
@@ -145,7 +146,10 @@ public sealed partial class PromptGrain(PromptGrainOptions options, Serializer s
                 Rewarded = compared.Rewarded,
                 Inconsistent = compared.Inconsistent,
                 Figures = PromptFigures.Of(request.Turns[^1].Content, sampled.Completions, compared.Bracket)
-                    .Concat(compared.Scores?.Figures() ?? []).ToDictionary(),
+                    .Concat(compared.Figures).ToDictionary(),
+                Scored = compared.Scored,
+                Openings = request.Scoring?.WatchesRelevance != true ? null
+                    : [.. sampled.Completions.Select(c => Degeneration.Opening(c.JudgedText()))],
                 Shown = request.Index < training.ShownPrompts
                     ? new ShownPrompt(sampled.Completions, played) { PromptIds = sampled.PromptIds } : null,
             };
@@ -172,6 +176,8 @@ public sealed partial class PromptGrain(PromptGrainOptions options, Serializer s
             var asked = new SampleRequest(request.PolicyModel, request.Turns, seeds, request.Sampling, cohort)
             {
                 Branch = request.Branch,
+                Steering = request.Steering,
+                Stop = request.Stop,
                 // Graders are programs, which may well ask for thoughts, and get the whole text.
                 SeparatesThoughts = !request.JudgeReadsThoughts && GraderSum.Parse(request.JudgeModel) is null,
             };

@@ -21,7 +21,7 @@ public sealed class TournamentGrain : Grain, ITournamentGrain, IWatchedTournamen
 
     public async Task<Bracket> Play(TournamentRequest request, CancellationToken cancellation)
     {
-        var matches = new Matches(new RemoteJudge(GrainFactory, request.JudgeHost, request.JudgeModel, request.Templates),
+        var matches = new Matches(new RemoteJudge(GrainFactory, request.JudgeHost, request.JudgeModel, request.Templates, request.Probe),
             CompareRequest.CandidatesOf(request.Turns, request.Responses, request.Sampled), request.Priors, request.Cohort)
         {
             Unanswered = request.Unanswered ?? [],

@@ -1,11 +1,12 @@
+using System.Runtime.CompilerServices;
 using Orleans.Concurrency;
 using Orleans.Placement;
 using SelfJudge.Abstractions;
 using SelfJudge.Grains.Judging;
 using SelfJudge.Grains.Placement;
 using SelfJudge.Modeling.Hosting;
-using SelfJudge.Modeling.Learning;
 using SelfJudge.Preferences.Judging;
+using SelfJudge.Preferences.Probes;
 using SelfJudge.Runs.Judging;
 
 namespace SelfJudge.Grains.Replicas;
@@ -28,7 +29,7 @@ public sealed class JudgeReplicaGrain(IModelHost host, ChatJudges chats) : Grain
     // Use the thread pool: the grain's own thread would encode a batch's prompts one by one while the device waits.
     Task<CompareResponse> IComparingGrain.Compare(CompareRequest request, CancellationToken cancellation) => Task.Run(async () =>
     {
-        var judgments = await chats.Of(request.Model, host, request.Templates).Compare(
+        var judgments = await chats.Of(request.Model, host, request.Templates, request.Probe).Compare(
             CompareRequest.CandidatesOf(request.Turns, request.Texts, request.Sampled), request.Pairs, request.Cohort, cancellation);
         return new CompareResponse([.. judgments.Verdicts], judgments.Grades?.ToList());
     }, cancellation);
@@ -36,22 +37,15 @@ public sealed class JudgeReplicaGrain(IModelHost host, ChatJudges chats) : Grain
     Task<double?[]> IComparingGrain.Score(ScoreRequest request, CancellationToken cancellation) =>
         request.Ask(chats.Graders.Find, cancellation);
 
-    public async Task<IReadOnlyList<double>> Reward(RewardRequest request, CancellationToken cancellation)
+    async IAsyncEnumerable<(int Done, Probe? Fitted)> IComparingGrain.FitRelevance(string model,
+        [EnumeratorCancellation] CancellationToken cancellation)
     {
-        var encoder = host.EncoderOf(request.Model);
-        var turns = request.Turns;
-        // Decoding and encoding again would lose a special token that was sampled.
-        var asSampled = request.Tokenizer == encoder.Tokenizer.Fingerprint;
-        var sequences = request.Responses.Select(r =>
-        {
-            if (asSampled && request.PromptIds.Length + r.Ids.Length <= encoder.MaxLength)
-                return new ResponseSequence(request.PromptIds, r.Ids);
-            var (prompt, response) = asSampled ? (encoder.EncodePrompt(encoder.Ending(turns)), r.Ids)
-                : encoder.EncodeAnswered(turns, r.Text, r.IsComplete);
-            prompt = encoder.Fit(prompt, response.Length);
-            return new ResponseSequence(prompt, response[..Math.Min(response.Length, encoder.MaxLength - prompt.Length)]);
-        }).ToList();
-        return await HostCalls.WithBackOff(host.Time, () =>
-            host.RewardsAsync(request.Model, sequences, request.Cohort, cancellation), cancellation);
+        var fit = new RelevanceFit(new ProbeReader(host, model));
+        await foreach (var done in fit.Run(cancellation))
+            yield return (done, null);
+        yield return (RelevanceFit.Prompts, new Probe { Relevance = fit.Head });
     }
+
+    public Task<IReadOnlyList<double>> Reward(RewardRequest request, CancellationToken cancellation) =>
+        RewardJudge.Rewards(host, request, cancellation);
 }

@@ -7,6 +7,7 @@ using SelfJudge.Grains.Placement;
 using SelfJudge.Modeling.Hosting;
 using SelfJudge.Modeling.Learning;
 using SelfJudge.Modeling.Sampling;
+using SelfJudge.Modeling.Tokenizers;
 using SelfJudge.Preferences.Sampling;
 using SelfJudge.Runs.Judging;
 using SelfJudge.Runs.Stages;
@@ -28,6 +29,8 @@ public sealed class PolicyReplicaGrain(IModelHost host) : Grain, IPolicyReplicaG
     public Task<SampleResponse> Sample(SampleRequest request, CancellationToken cancellation) => Task.Run(async () =>
     {
         var encoder = host.EncoderOf(request.Model);
+        if (request.Steering is not null || request.Stop is [_, ..])
+            return await SampleAsReplies(request, encoder.Tokenizer.Fingerprint, cancellation);
         var prompt = encoder.EncodePrompt(request.Turns, request.Sampling.MaxNewTokens);
         var sampled = await BranchedSampling.Sample(Asked(prompt, request.Seeds, request.Sampling), request.Branch, request.Cohort,
             (asked, cohort) =>
@@ -87,6 +90,23 @@ public sealed class PolicyReplicaGrain(IModelHost host) : Grain, IPolicyReplicaG
             host.LogProbsAsync(request.Model, sequences, cancellation), cancellation);
         return new LogProbsResponse([.. sequences.Zip(logProbs, (s, p) => new ResponseLogProb(p, s.Response.Length, s.Prompt.Length))],
             host.DescriptionOf(request.Model).Config.MaxPositionEmbeddings);
+    }
+
+    private async Task<SampleResponse> SampleAsReplies(SampleRequest request, string tokenizer, CancellationToken cancellation)
+    {
+        var pieces = new List<ReplyPiece>();
+        var sampled = await Write(new ReplyRequest(request.Model, new ReplyPrompt(request.Turns), request.Seeds, request.Sampling)
+        {
+            CutsPrompt = true,
+            Steering = request.Steering,
+            Stop = request.Stop ?? [],
+        }, pieces.Add, cancellation);
+        var replies = ReplyPiece.Join(pieces);
+        return new SampleResponse(replies[0].End!.Ids.Prompt, [.. sampled.Zip(replies, (s, reply) =>
+            new Completion(s.Ids, s.LogProbs, reply.End!.Finish, s.Seed, s.PolicyVersion, reply.Text)
+            {
+                Answer = request.SeparatesThoughts ? reply.End.Answer : null,
+            })], tokenizer);
     }
 
     private static SamplePrompt Asked(int[] prompt, IReadOnlyList<ulong> seeds, SamplingOptions sampling) =>

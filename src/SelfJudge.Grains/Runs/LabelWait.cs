@@ -4,9 +4,11 @@ using SelfJudge.Runs.Teaching;
 
 namespace SelfJudge.Grains.Runs;
 
-/// <summary>Holds a stage between two steps until a person has labelled its open pairs. No device works meanwhile.</summary>
+/// <summary>Holds a stage between two steps until a person has given the labels that the next one needs.</summary>
 /// <param name="tell">Gets what the run waits for, and null when it goes on.</param>
-internal sealed class LabelWait(string runId, RunFolder folder, StageRecipe stage, TimeProvider time, Action<string?> tell)
+/// <param name="ofProbe">Whether a step must wait, if the person teaches a probe.</param>
+internal sealed class LabelWait(string runId, RunFolder folder, StageRecipe stage, TimeProvider time, Action<string?> tell,
+    Func<int, Task<bool>>? ofProbe)
 {
     private static readonly TimeSpan LookPeriod = TimeSpan.FromSeconds(0.5);
 
@@ -16,11 +18,11 @@ internal sealed class LabelWait(string runId, RunFolder folder, StageRecipe stag
     public async Task<bool> Before(int step, IReadOnlyDictionary<string, double> last, Func<bool> isToEnd)
     {
         // Without a judge to learn from, a step would be wasted. After the last step, a label would be.
-        if (!stage.Teacher!.Wait && step < stage.Steps && last.GetValueOrDefault(Lesson.Trusted) == 1)
+        if (ofProbe is null && !stage.Teacher!.Wait && step < stage.Steps && last.GetValueOrDefault(Lesson.Trusted) == 1)
             return true;
         var book = new LabelBook(folder);
         var asked = book.Questions().FindAll(question => question.Stage == stage.Name && question.Step < step);
-        while (!isToEnd() && book.Open(asked).Count > 0)
+        while (!isToEnd() && (ofProbe is null ? book.Open(asked).Count > 0 : await ofProbe(step)))
         {
             tell($"waiting for labels at the page /runs/{runId}/label");
             await Task.Delay(LookPeriod, time);

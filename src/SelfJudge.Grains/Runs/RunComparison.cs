@@ -2,6 +2,7 @@ using SelfJudge.Abstractions;
 using SelfJudge.Grains.Judging;
 using SelfJudge.Grains.Replicas;
 using SelfJudge.Grains.Training;
+using SelfJudge.Modeling.Checkpoints;
 using SelfJudge.Preferences.Evaluation;
 using SelfJudge.Preferences.Judging;
 using SelfJudge.Preferences.Recipes;
@@ -80,12 +81,20 @@ internal sealed class RunComparison(string runId, RunRequest request, Recipe rec
     {
         if (judge.Judge.Kind is not null)
             return JudgeKind.Of(judge.Judge, kinds).Open(judge.Judge);
-        var source = JudgeCatalog.Of(judge.Judge, runId, recipe, new RunFolder(request.Folder));
-        // The run's models are on its trainer's host, which checks a stage's model before it loads it.
-        var stage = judge.Judge switch { JudgeRef.Stage own => own.Of, JudgeRef.Start => null, _ => RunEvaluation.StageOf(baseline.Name) };
+        var loaded = await Load(judge.Judge, RunEvaluation.StageOf(baseline.Name), runId, request, grains);
+        return new RemoteJudge(grains, loaded.Host, loaded.Id, TaughtForms.OfEvaluation(recipe, judge.Judge),
+            judge.Judge == recipe.ProbeReader ? ProbeFile.Find(request.Folder) : null);
+    }
+
+    /// <summary>Loads a judge on the trainer's host, which checks a stage's model before it loads it.</summary>
+    /// <param name="loadedStage">A stage whose model is there already.</param>
+    public static async Task<LoadedModel> Load(JudgeRef judge, string? loadedStage, string runId, RunRequest request, IGrainFactory grains)
+    {
+        var source = JudgeCatalog.Of(judge, runId, RequestedRecipes.Of(request), new RunFolder(request.Folder));
+        var stage = judge switch { JudgeRef.Stage own => own.Of, JudgeRef.Start => null, _ => loadedStage };
         var loaded = await grains.GetGrain<ITrainerGrain>(runId).EnsureLoaded(request, stage);
         foreach (var model in source.Models)
             await grains.GetGrain<IModelLoaderGrain>(loaded.Host).Load(model, owner: null);
-        return new RemoteJudge(grains, loaded.Host, source.Id, TaughtForms.OfEvaluation(recipe, judge.Judge));
+        return loaded with { Id = source.Id };
     }
 }

@@ -1,8 +1,11 @@
 using SelfJudge.Abstractions;
+using SelfJudge.Grains.Training;
+using SelfJudge.Modeling.Checkpoints;
 using SelfJudge.Preferences.Data;
 using SelfJudge.Preferences.Feedback;
 using SelfJudge.Preferences.Judging;
 using SelfJudge.Preferences.Methods;
+using SelfJudge.Preferences.Probes;
 using SelfJudge.Preferences.Randomness;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Preferences.Sampling;
@@ -112,7 +115,11 @@ internal sealed class RunEvaluation(string runId, RunRequest request, Recipe rec
         var loaded = await _hosts.Load(StageOf(stage), reference);
         foreach (var (host, _) in loaded)
             _log.Samples("evaluation", host);
-        return [.. loaded.Select(h => new EvaluatedModel(h.Host, h.Models[0], PriorRequest.Of(prior, h.Models[1])))];
+        var made = recipe.Stages.FirstOrDefault(s => s.Name == stage);
+        var probe = recipe.ProbeReader is null ? null : ProbeFile.Find(made is null ? folder.Path : folder.OutputOf(recipe, made));
+        var reader = probe is null ? null : await RunComparison.Load(recipe.ProbeReader!, StageOf(stage), runId, request, grains);
+        return [.. loaded.Select(h =>
+            new EvaluatedModel(h.Host, h.Models[0], PriorRequest.Of(prior, h.Models[1]), reader ?? new(h.Host, h.Models[0]), probe))];
     }
 
     private PromptRequest Request(IReadOnlyList<EvaluatedModel> models, string stage, IReadOnlyList<Turn> prompt, int index, int samples)
@@ -125,8 +132,9 @@ internal sealed class RunEvaluation(string runId, RunRequest request, Recipe rec
             Turns = prompt,
             PolicyHost = model.Host,
             PolicyModel = model.Id,
-            JudgeHost = model.Host,
-            JudgeModel = model.Id,
+            JudgeHost = model.Judge.Host,
+            JudgeModel = model.Judge.Id,
+            Scoring = new Scoring(Scorer.None) { Probe = model.Probe },
             JudgeTemplates = Templates(stage),
             Samples = samples,
             Sampling = recipe.Sampling,
@@ -151,8 +159,9 @@ internal sealed class RunEvaluation(string runId, RunRequest request, Recipe rec
         grains.GetGrain<ITournamentGrain>($"{runId}//evaluation/{stage}/{index}/{n}").Play(new TournamentRequest
         {
             Revision = recipe.Revision,
-            JudgeHost = ModelOf(models, index).Host,
-            JudgeModel = ModelOf(models, index).Id,
+            JudgeHost = ModelOf(models, index).Judge.Host,
+            JudgeModel = ModelOf(models, index).Judge.Id,
+            Probe = ModelOf(models, index).Probe,
             Turns = Prompts[index],
             Responses = [.. outcome.Completions.Take(n).Select(c => c.JudgedText())],
             Unanswered = Matches.UnansweredOf(outcome.Completions.Take(n).Select(c => c.Answer)),
@@ -165,6 +174,6 @@ internal sealed class RunEvaluation(string runId, RunRequest request, Recipe rec
     private IReadOnlyList<string> Templates(string stage) =>
         stage == EvaluationRecipe.Start ? recipe.Judge.Templates : recipe.TemplatesOf(recipe.Stages.Single(s => s.Name == stage));
 
-    /// <summary>A policy on a host, which answers with it and judges the answers with it.</summary>
-    private sealed record EvaluatedModel(string Host, string Id, PriorRequest? Prior);
+    /// <summary>A policy on a host. Its judge is itself, or its probe's reader.</summary>
+    private sealed record EvaluatedModel(string Host, string Id, PriorRequest? Prior, LoadedModel Judge, Probe? Probe);
 }

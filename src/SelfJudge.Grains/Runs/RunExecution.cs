@@ -208,10 +208,11 @@ internal sealed class RunExecution(string runId, RunRequest request, Recipe reci
         GoOnFrom(opening.StepsDone);
         _hosts.Trains(stage.Name, opening.Host.Name);
         _progress.Open(opening);
-        var doubt = stage.Spec.IsRollout ? await Follow(Trainer.CheckJudge()) : null;
+        var doubt = stage.Spec.IsRollout || recipe.ProbeReader is not null ? await Follow(Trainer.CheckJudge()) : null;
         if (doubt is not null)
             _progress.Warnings.Add(doubt);
-        var isSkipped = doubt is not null && recipe.IsOnTrial(stage);
+        _progress.BeginSteps();
+        var isSkipped = doubt is not null && recipe.IsOnTrial(stage) || stage is { Kl: 0, Teacher: null };
         if (!isSkipped && !await (stage.Spec.IsRollout ? RunRollouts(stage, data, opening) : RunSteps()))
             return false;
         _progress.Finished.Add(await Follow(Trainer.FinishStage(_epoch)));
@@ -242,7 +243,8 @@ internal sealed class RunExecution(string runId, RunRequest request, Recipe reci
         var hosts = new StageHosts(runId, new StageAssignment(request, stage.Name), opening,
             Math.Max(recipe.Rollout.Shards, stage.Optimizer.Shards), grains, time, _progress.Warnings.Add);
         var prompts = new StepPrompts(runId, recipe, stage, data, opening, hosts, _hosts, grains, time);
-        var person = stage.Teacher is { IsPerson: true } ? new LabelWait(runId, _folder, stage, time, what => Awaited = what) : null;
+        var person = stage.Teacher is not { IsPerson: true } ? null : new LabelWait(runId, _folder, stage, time, what => Awaited = what,
+            recipe.IsProbed(stage) ? step => grains.GetGrain<IStageJudgeGrain>(runId).AwaitsLabels(step, opening.Epoch) : null);
         try
         {
             await hosts.LookForMore();
@@ -255,9 +257,11 @@ internal sealed class RunExecution(string runId, RunRequest request, Recipe reci
                 // Following the wait also keeps the trainer's activation, and with it the stage, alive for days.
                 if (IsToEnd || person is not null && !await Follow(person.Before(step, _progress.Last.Metrics, () => IsToEnd)))
                     return false;
+                if (person is not null)
+                    _progress.BeginSteps();
                 playing ??= prompts.Play(step, version, abandon.Token);
                 var beginning = BeginStep(step, stage.Prompts, hosts, playing, abandon.Token);
-                await await Task.WhenAny(FirstFailure.OrAll([playing, beginning]), lost, _abandoned.Task);
+                await await Follow(Task.WhenAny(FirstFailure.OrAll([playing, beginning]), lost, _abandoned.Task));
                 version = (await beginning).PolicyVersion;
                 foreach (var (name, failure) in (await beginning).Others)
                     if (failure is null)

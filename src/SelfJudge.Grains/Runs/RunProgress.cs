@@ -57,6 +57,9 @@ internal sealed class RunProgress(Recipe recipe, TimeProvider time)
             opening.Steps, null);
     }
 
+    /// <summary>Keeps the time so far out of the estimate of a step.</summary>
+    public void BeginSteps() => _mark.At = time.GetTimestamp();
+
     public void Advance(StepOutcome outcome)
     {
         var now = time.GetTimestamp();

@@ -5,7 +5,6 @@ using SelfJudge.Preferences.Methods;
 using SelfJudge.Preferences.Randomness;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Preferences.Sampling;
-using SelfJudge.Preferences.Templates;
 using SelfJudge.Runs.Logs;
 
 namespace SelfJudge.Grains.Runs;
@@ -19,16 +18,20 @@ internal sealed class StepPrompts(string runId, Recipe recipe, StageRecipe stage
 {
     private const int PlayAttempts = 3;
 
+    private Scoring? _scoring;
+
     /// <param name="version">The policy version that the step is to learn from.</param>
-    public Task Play(int step, long version, CancellationToken cancellation)
+    public async Task Play(int step, long version, CancellationToken cancellation)
     {
+        // Only a teacher changes the judge.
+        var scoring = _scoring = _scoring is not null && stage.Teacher is null ? _scoring
+            : await grains.GetGrain<IStageJudgeGrain>(runId).GetScoring(opening.Epoch);
         var seed = Seeds.Derive(Seeds.Derive(recipe.Seed, $"{stage.Name}/rollout"), step);
         var training = new TripletRequest(runId, stage.Name, opening.Epoch, step, stage.Triplets, version,
             stage.Spec.IsOnPolicy ? stage.MaxStaleness : null, recipe.Judge.RequireAgreement)
-        { ShownPrompts = stage.Teacher is not null ? stage.Prompts : BracketLog.PromptsOf(stage, step) };
-        var grades = recipe.FormOf(stage) == JudgeForm.Pointwise;
+        { ShownPrompts = BracketLog.PromptsOf(stage, step) };
         var shards = new Shards(recipe.Rollout.Shards, stage.Prompts);
-        return FirstFailure.OrAll(Enumerable.Range(0, shards.Count).Select(PlayShard));
+        await FirstFailure.OrAll(Enumerable.Range(0, shards.Count).Select(PlayShard));
 
         async Task PlayShard(int shard)
         {
@@ -49,7 +52,7 @@ internal sealed class StepPrompts(string runId, Recipe recipe, StageRecipe stage
             PolicyHost = host.Name,
             PolicyModel = stage.Spec.IsOnPolicy ? host.Policy : host.Initial,
             JudgeHost = host.Name,
-            JudgeModel = host.Feedback,
+            JudgeModel = JudgeOn(host),
             JudgeTemplates = recipe.TemplatesOf(stage),
             Samples = stage.Samples,
             Sampling = recipe.Sampling,
@@ -63,8 +66,12 @@ internal sealed class StepPrompts(string runId, Recipe recipe, StageRecipe stage
             Revision = recipe.Revision,
             Branch = stage.Branch,
             JudgeReadsThoughts = recipe.JudgeReadsThoughts(),
-            JudgeIsReference = grades && stage.Spec.LearnsPreferences && stage.HasReference && host.Feedback == host.Initial,
+            JudgeIsReference = scoring.Scorer == Scorer.Grades && stage.Spec.LearnsPreferences && stage.HasReference
+                && JudgeOn(host) == host.Initial,
+            Scoring = scoring with { Reference = host.Initial },
         };
+
+        string JudgeOn(StageHost host) => scoring.IsByReference ? host.Initial : host.Feedback;
     }
 
     // Plays a prompt again if its silo died. The same seeds give the same samples, and the trainer drops duplicates. A repeated prompt

@@ -29,7 +29,7 @@ namespace SelfJudge.Grains.Training;
 public sealed partial class TrainerGrain(
     [PersistentState("trainer")] IPersistentState<TrainerState> state, IModelHost host, ChatJudges chats, DataCatalog catalog,
         RunInstruments instruments, TrainerGrainOptions options, StateWriter writer, ILogger<TrainerGrain> logger)
-    : Grain, ITrainerGrain, ITripletReceiver, IStreamSubscriptionObserver
+    : Grain, ITrainerGrain, ITripletReceiver, IStageJudgeGrain, IStreamSubscriptionObserver
 {
     private readonly ModelOffers _offers = new();
     private LearnerState _at = LearnerState.Closed;
@@ -108,7 +108,11 @@ public sealed partial class TrainerGrain(
     public async Task<byte[]> ModelPart(string folder, string file, long from) => await _offers.Part(folder, file, from)
         ?? throw new StageLeftException($"run {Run} does not offer {file} of {folder}, or no longer");
 
-    public Task<RunPhase?> GetPhase() => Task.FromResult(_open?.Stage.Phase.Current);
+    public Task<RunPhase?> GetPhase() => Task.FromResult(_open?.Stage.Activity);
+
+    Task<Scoring> IStageJudgeGrain.GetScoring(long epoch) => Task.FromResult(OpenedIn(epoch).Stage.Judge.ScoringAt(Stage.Progress));
+
+    Task<bool> IStageJudgeGrain.AwaitsLabels(int step, long epoch) => Task.FromResult(OpenedIn(epoch).Stage.AwaitsLabels(step));
 
     public async Task<string?> CheckJudge()
     {
@@ -321,14 +325,14 @@ public sealed partial class TrainerGrain(
 
     private StageOpening OpeningOf(StageTraining stage, List<string> warnings) => new()
     {
-        Host = new StageHost(host.Name, stage.Policy, stage.InitialModel, stage.Feedback.Model),
+        Host = new StageHost(host.Name, stage.Policy, stage.InitialModel, stage.Judge.Model),
         StepsDone = stage.Progress.Step,
         Steps = stage.Steps,
         PolicyVersion = stage.PolicyVersion,
         Triplets = stage.Progress.Triplets,
         Warnings = warnings,
         Seconds = stage.Progress.Seconds,
-        Feedback = stage.Feedback.Kind,
+        Feedback = stage.Judge.Kind,
         Epoch = stage.Epoch,
     };
 

@@ -57,5 +57,5 @@ internal sealed record BatchPlan(IReadOnlyList<BatchModel> Models, Dictionary<st
     }
 
     private static IEnumerable<ModelReference> PartsOf(IEnumerable<BatchModel> models) => models.SelectMany(m =>
-        m.Model.Prior.IsUsed ? m.Model.Chain.Concat(m.Model.Reference) : m.Model.Chain);
+        m.Model.Chain.Concat(m.Model.Prior.IsUsed ? m.Model.Reference : []).Concat(m.Model.Reader is { } reader ? [reader] : []));
 }

@@ -1,5 +1,6 @@
 using System.Net;
 using SelfJudge.Abstractions;
+using SelfJudge.Answering.Models;
 using SelfJudge.Hosting.Clustering;
 using SelfJudge.Modeling.Hosting;
 
@@ -20,6 +21,9 @@ public sealed class SelfJudgeOptions
 
     /// <summary>The name or file of a judge template; null is the run's own, or hh-helpful for a model folder.</summary>
     public string? JudgeTemplate { get; set; }
+
+    /// <summary>The form of its judge, and the settings of a probe.</summary>
+    public JudgeChoice Judge { get; set; } = new();
 
     /// <summary>The device and the type of weights, where the model runs in the program.</summary>
     public ModelHostOptions ModelHost { get; set; } = new();

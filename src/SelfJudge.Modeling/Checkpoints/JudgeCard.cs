@@ -58,11 +58,13 @@ public static partial class JudgeCard
         }
     }
 
-    /// <summary>Gives a folder that was made from another one the same card.</summary>
+    /// <summary>Gives a folder that was made from another one the same card and probe.</summary>
     public static void Copy(string from, string to)
     {
         if (Read(from) is { } templates)
             Write(to, templates);
+        if (ProbeFile.Find(from) is { } probe)
+            ProbeFile.Write(to, probe);
     }
 
     /// <summary>The card and its template files as one text, for formats that are one file; null if the folder has no card.</summary>

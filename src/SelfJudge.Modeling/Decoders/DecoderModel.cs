@@ -70,6 +70,11 @@ public sealed class DecoderModel(DecoderWeights weights, LoraAdapter? adapter, I
         }, null, rows);
     }
 
+    /// <summary>Shows the states [T, D] after each of the first layers, and returns the last of them after the final norm.</summary>
+    /// <param name="observe">Gets the number of layers passed.</param>
+    internal Tensor Observe(PackedBatch batch, int depth, Action<int, Tensor> observe) =>
+        Hidden(batch, Packed(batch), null, null, depth: depth, observe: observe);
+
     /// <summary>The step from tokens to the next logits as a script, for rows with these adapters instead of the model's own.</summary>
     internal StepScript ScriptOfStep(IReadOnlyList<LoraAdapter?> adapters)
     {
@@ -158,7 +163,8 @@ public sealed class DecoderModel(DecoderWeights weights, LoraAdapter? adapter, I
     private LayerPass PassOf(PackedBatch batch, Attend attend, PassTensors tensors) =>
         new(Weights, Adapter, Kernels.ForPass(tensors), layer => _rotary[layer], batch, attend, tensors);
 
-    private Tensor Hidden(PackedBatch batch, Attend attend, Tape? tape, int[]? rows, RecurrentState[]? states = null)
+    private Tensor Hidden(PackedBatch batch, Attend attend, Tape? tape, int[]? rows, RecurrentState[]? states = null,
+        int depth = int.MaxValue, Action<int, Tensor>? observe = null)
     {
         if (batch.Positions.Length > 0 && batch.Positions.Max() is var last && last >= _positions)
             throw new ArgumentException($"a sequence of {last + 1} tokens is longer than the {_positions} positions of the model");
@@ -167,10 +173,11 @@ public sealed class DecoderModel(DecoderWeights weights, LoraAdapter? adapter, I
         var x = Scaled(pass.Embed(Weights.EmbeddingMatrix), Config.EmbeddingScale);
         pass = pass with { Side = SideStreams.Of(pass, x) };
         tape?.Side = pass.Side;
-        foreach (var layer in Weights.Layers)
+        foreach (var (index, layer) in Weights.Layers.Take(depth).Index())
         {
             var entered = x;
             x = Through(layer, layer == Weights.Layers[^1] ? pass with { Rows = rows } : pass, entered, tape);
+            observe?.Invoke(index + 1, x);
             if (tape is null)
                 entered.Dispose();
             else if (tape.Checkpointing)

@@ -104,7 +104,9 @@ internal sealed class BatchRunner(ModelHostOptions options, HostDevice device, M
             Read([.. reading.Work.Cast<JudgeWork>()], p => p.Ids, JudgeTokens.Probabilities);
         else if (reading.Work[0] is GradeWork)
             foreach (var alike in reading.Work.Cast<GradeWork>().GroupBy(work => work.Items.Any(p => !p.Scored.Equals(default))))
-                Read([.. alike], p => p.Ids, GradeTokens.Read, isForTraining: alike.Key);
+                Read([.. alike], p => p.Ids, GradeTokens.Read, alike.Key ? hosted => hosted.Model : null);
+        else if (reading.Work[0] is StateWork)
+            Read([.. reading.Work.Cast<StateWork>()], p => p.Ids, (model, items, _) => StateReadings.Read(model, items), h => h.Bare);
         else
             Read([.. reading.Work.Cast<RewardWork>()], s => s.Ids(), ScalarReadings.Rewards);
     }
@@ -211,9 +213,9 @@ internal sealed class BatchRunner(ModelHostOptions options, HostDevice device, M
         return sampled.Sum();
     }
 
-    // Log-probabilities for training need exact products, and hidden states that the cache does not have.
+    // Probes and log-probabilities for training need exact products, and hidden states that the cache does not have.
     private void Read<TItem, TResult>(List<ReadWork<TItem, TResult>> work, Func<TItem, int[]> ids,
-        Func<DecoderModel, IReadOnlyList<TItem>, CachedPrefixes?, TResult[]> read, bool isForTraining = false)
+        Func<DecoderModel, IReadOnlyList<TItem>, CachedPrefixes?, TResult[]> read, Func<HostedModel, DecoderModel>? exact = null)
     {
         foreach (var cancelled in work.Where(w => w.Cancellation.IsCancellationRequested))
             cancelled.Completion.TrySetCanceled(cancelled.Cancellation);
@@ -222,8 +224,8 @@ internal sealed class BatchRunner(ModelHostOptions options, HostDevice device, M
             var items = work.SelectMany(w => w.Items).ToList();
             ReadOnlyMemory<int>[] sequences = [.. items.Select(i => (ReadOnlyMemory<int>)ids(i))];
             var (hosted, order) = (store.Find(work[0].Model), new PrefixOrder(sequences));
-            var model = isForTraining ? hosted.Model : hosted.Inference;
-            var prefixes = !isForTraining && store.Prefixes?.Of(hosted.Model.Config) is { } cache
+            var model = exact?.Invoke(hosted) ?? hosted.Inference;
+            var prefixes = exact is null && store.Prefixes?.Of(hosted.Model.Config) is { } cache
                 ? new CachedPrefixes(cache, cache.Place(model, sequences, order)) : null;
             var results = ReadShared(model, items, prefixes is null ? order : order.With(prefixes.Of), prefixes, read);
             meter.AddJudged(items.Count, order.Lengths.Sum());

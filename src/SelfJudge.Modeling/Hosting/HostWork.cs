@@ -3,6 +3,7 @@ using SelfJudge.Modeling.Learning;
 using SelfJudge.Modeling.Sampling;
 using SelfJudge.Modeling.Tokenizers;
 using SelfJudge.Preferences.Judging;
+using SelfJudge.Preferences.Probes;
 using SelfJudge.Preferences.Sampling;
 
 namespace SelfJudge.Modeling.Hosting;
@@ -53,6 +54,11 @@ internal sealed record JudgeWork(string Model, IReadOnlyList<EncodedJudgePrompt>
 internal sealed record GradeWork(string Model, IReadOnlyList<GradePrompt> Items, TaskCompletionSource<GradeReading[]> Completion,
     Cohort? Cohort, CancellationToken Cancellation)
     : ReadWork<GradePrompt, GradeReading>(Model, Items, Completion, Cohort, Cancellation);
+
+/// <summary>Hidden states for a probe.</summary>
+internal sealed record StateWork(string Model, IReadOnlyList<StatePrompt> Items, TaskCompletionSource<AnswerStates[]> Completion,
+    Cohort? Cohort, CancellationToken Cancellation)
+    : ReadWork<StatePrompt, AnswerStates>(Model, Items, Completion, Cohort, Cancellation);
 
 /// <summary>The scalar head's readings at the last tokens.</summary>
 internal sealed record RewardWork(string Model, IReadOnlyList<ResponseSequence> Items, TaskCompletionSource<double[]> Completion,

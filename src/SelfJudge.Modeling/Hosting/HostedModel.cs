@@ -11,6 +11,11 @@ internal sealed class SharedWeights(DecoderWeights weights)
 
     public DecoderWeights Weights { get; } = weights;
 
+    public string TypeName => $"{Weights.Type}";
+
+    /// <summary>The hash of the files that they were read from; null if they were made in memory.</summary>
+    public Lazy<string>? Hash { get; init; }
+
     /// <summary>Where all models on these weights generate together; null if they cannot.</summary>
     public Lane? Lane { get; set; }
 
@@ -56,6 +61,9 @@ internal sealed class HostedModel : IDisposable
 
     /// <summary>The same weights as they sample and judge: <see cref="Model"/> itself, unless that is done in eight bits.</summary>
     public DecoderModel Inference { get; }
+
+    /// <summary>The model with its adapter off.</summary>
+    public DecoderModel Bare => field ??= _adapter is null ? Model : new DecoderModel(Model.Weights, null, Model.Kernels);
 
     public PromptEncoder Encoder { get; private set; }
     public ModelDescription Description =>

@@ -7,6 +7,7 @@ using SelfJudge.Modeling.Sampling;
 using SelfJudge.Modeling.Tensors;
 using SelfJudge.Modeling.Tokenizers;
 using SelfJudge.Preferences.Judging;
+using SelfJudge.Preferences.Probes;
 using SelfJudge.Preferences.Sampling;
 
 namespace SelfJudge.Modeling.Hosting;
@@ -210,6 +211,16 @@ public sealed class ModelHost : IModelHost, IDisposable
         }
         _thread.Join();
         _runner.Dispose();
+    }
+
+    /// <summary>The hidden states of answers, read with the adapter off.</summary>
+    internal Task<AnswerStates[]> StatesAsync(string model, IReadOnlyList<StatePrompt> prompts, Cohort? cohort,
+        CancellationToken cancellation)
+    {
+        RequestChecks.Grading(Find(model), [.. prompts.Select(prompt => new GradePrompt(prompt.Ids, 0, 0, prompt.Scored ?? default))]);
+        var completion = new TaskCompletionSource<AnswerStates[]>(TaskCreationOptions.RunContinuationsAsynchronously);
+        Enqueue(new StateWork(model, prompts, completion, cohort, cancellation));
+        return completion.Task;
     }
 
     /// <param name="lengths">Tokens of all that passes forward and backward.</param>

@@ -221,7 +221,7 @@ internal sealed class ModelStore(ModelHostOptions options, HostDevice device, Ti
         config = config with { EosTokenIds = [.. ends] };
         var weights = ModelFolder.ReadWeights(folder, config, device.Torch, device.FrozenType,
             keepsQuantized: device.Kernels is CpuKernels);
-        return NewModel(id, new SharedWeights(weights), null, text, dialogue);
+        return NewModel(id, new SharedWeights(weights) { Hash = new(() => ProbeFile.HashOfReader(folder)) }, null, text, dialogue);
     }
 
     private HostedModel NewPolicy(TrainingSpec spec, HostedModel from)

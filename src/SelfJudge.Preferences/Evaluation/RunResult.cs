@@ -39,6 +39,10 @@ public sealed record RunResult
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public TeachingResult? Teaching { get; init; }
 
+    /// <summary>In words, how far the stages that have a <c>kl</c> moved, and why if they missed it; null if there is none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Distance { get; init; }
+
     /// <summary>What the run's figures say of its health.</summary>
     public IReadOnlyList<HealthValue> Health { get; init; } = [];
 

@@ -13,6 +13,9 @@ public sealed record Grade(IReadOnlyList<double> Values)
     /// <summary>The completion's log-probability under the judge's model, if it was asked for.</summary>
     public double? LogProb { get; init; }
 
+    /// <summary>How well the completion fits its prompt, if a probe read it.</summary>
+    internal double? Relevance { get; init; }
+
     /// <summary>Whether no grader scored the completion, so that its value only stands in for a score.</summary>
     public bool IsMissing { get; init; }
 

@@ -54,7 +54,7 @@ public sealed record StageRecipe
     public const double UsualNegatives = 0.25;
 
     [Setting("The share of judge pairs that get a third, bad answer which needs no label: the prompt itself, another prompt's answer, or "
-        + "an empty, cut or looping one. The default is 0.25 for a pointwise judge and in revision 3, otherwise 0.",
+        + "an empty, cut or looping one. The default is 0.25 for a pointwise judge and from revision 3 on, otherwise 0.",
         AtLeast = 0, AtMost = 1)]
     public double? Negatives { get; init; }
 
@@ -89,12 +89,20 @@ public sealed record StageRecipe
     [Setting("The loss over a preference pair.")]
     public PreferenceLoss Loss { get; init; } = new();
 
+    [Setting("How far the model may move from its reference, in nats per answer. It replaces loss and labels, and needs a judge that gives "
+        + "scores. With 0 nothing is trained. The default is 5 with a probe, unless loss or labels are changed.",
+        AtLeast = 0, AtMost = 1000)]
+    public double? Kl { get; init; }
+
+    /// <summary>Whether it says how pairs are learned, which <see cref="Kl"/> would decide.</summary>
+    internal bool HasOwnLoss => Loss != new PreferenceLoss() || Labels.AreUsed;
+
     [Setting("The judge. The default is the frozen model that the stage started from, as in the paper. Other values: policy (Table 9), "
         + "oracle, start (the run's initial model), an earlier stage, a name from judge.endpoints or judge.graders, graders (their sum), "
         + "a model path such as ./judge, or KIND:ARGUMENT such as length:shorter.")]
     public string? Judge { get; init; }
 
-    [Setting("Spend a few labels on keeping the judge right. The judge is then the policy itself, in the pointwise form.")]
+    [Setting("Spend a few labels on keeping the judge right. The judge is the probe, or else the policy itself in the pointwise form.")]
     public TeacherRecipe? Teacher { get; init; }
 
     [Setting("The judge templates that this stage learns or judges with. The default is those of the stage it starts from, or the run's.")]
@@ -128,7 +136,8 @@ public sealed record StageRecipe
     public bool StopOnAlarm { get; init; }
 
     [Setting("End the stage and go back to its last sound model when the samples drift: echoes or loops become frequent, their length "
-        + "doubles or halves, or their variety collapses. The default is true in revision 3, otherwise false.")]
+        + "doubles or halves, or their variety collapses. From revision 4 on, also when they lose their relevance or begin alike. The "
+        + "default is true from revision 3 on.")]
     public bool? StopOnDrift { get; init; }
 
     [Setting("Which step's model the stage keeps. last: the last step. health: the step of the alarm, or the last if none fires "
@@ -204,7 +213,7 @@ public sealed record OptimizerRecipe
     public bool SharePrefixes { get; init; }
 
     [Setting("A CPU's cores compute each batch together, instead of a batch each. Memory and results then do not depend on their number. "
-        + "It is slower for tiny models. The default is true in revision 3, otherwise false.")]
+        + "It is slower for tiny models. The default is true from revision 3 on.")]
     public bool? SharePasses { get; init; }
 
     [Setting("When a GPU trains all weights, compute with a copy in the type of `--dtype`. Gradients and updates stay float32.")]

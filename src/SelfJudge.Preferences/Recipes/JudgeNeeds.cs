@@ -17,6 +17,9 @@ public static class JudgeNeeds
         };
         if (stage.Spec.IsRewarded && !abilities.HasFlag(JudgeAbilities.Scores))
             return ("reward", $"{called} compares, and gives no rewards");
+        if (stage.Kl is not null && !abilities.HasFlag(JudgeAbilities.Scores))
+            return ("kl", $"needs a judge that gives scores, and {called} only compares: set judge.form to probe or pointwise, or name a "
+                + "grader or a reward model");
         if (stage.Prior.IsUsed && !abilities.HasFlag(JudgeAbilities.Probabilities))
             return ("prior", $"it is added to a judge's log-odds, and {called} gives none: name a model as judge, or leave the prior out");
         if (stage.Labels.AreUsed && !abilities.HasFlag(JudgeAbilities.Probabilities))

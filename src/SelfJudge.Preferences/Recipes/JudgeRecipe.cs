@@ -11,9 +11,12 @@ public sealed record JudgeRecipe
     public IReadOnlyList<string> Templates { get; init; } = ["world"];
 
     [Setting("pairwise: the model reads two responses in both orders and names the better one, as in the paper. pointwise: it grades each "
-        + "response by itself. Built-in templates have both forms. The default is the form of the templates, or the one that the model "
-        + "was taught.")]
+        + "response by itself. Built-in templates have both forms. probe: linear heads on the frozen model's hidden states score each "
+        + "response. The default is the form of the templates, or the one that the model was taught.")]
     public JudgeForm? Form { get; init; }
+
+    [Setting("The settings of the form probe.")]
+    public ProbeRecipe Probe { get; init; } = new();
 
     /// <summary>The names of templates in this recipe's form.</summary>
     internal IReadOnlyList<string> InForm(IReadOnlyList<string> templates) =>

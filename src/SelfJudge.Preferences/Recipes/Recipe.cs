@@ -9,6 +9,8 @@ namespace SelfJudge.Preferences.Recipes;
 /// a property here, in snake_case.</summary>
 public sealed record Recipe
 {
+    private const double UsualKl = 5;
+
     [Setting("The run's name in tables, in reports and in its default folder.")]
     public string Name { get; init; } = "run";
 
@@ -16,7 +18,8 @@ public sealed record Recipe
     public ulong Seed { get; init; } = 1;
 
     [Setting("The version of the training rules. Revision 3 turns on the negatives, stop_on_drift and share_passes of stages, and hides "
-        + "thoughts from judges. A stored run without this key has revision 1 and keeps it. The change log lists all differences.",
+        + "thoughts from judges. Revision 4 adds two signs of drift. A stored run without this key has revision 1 and keeps it. "
+        + "The change log lists all differences.",
         AtLeast = Revisions.First, AtMost = Revisions.Latest)]
     public int Revision { get; init; } = Revisions.Second;
 
@@ -122,8 +125,30 @@ public sealed record Recipe
 
     /// <summary>What compares or rewards a stage's samples: what it names, else the model that it starts from.</summary>
     public JudgeRef JudgeOf(StageRecipe stage) => Judged(stage.Spec.IsRewarded ? stage.Reward : stage.Judge)
+        ?? ProbeReader
         ?? (stage.Teacher is not null ? new JudgeRef.Policy() : (JudgeRef?)null)
         ?? (stage.From is { } from ? new JudgeRef.Stage(from) : new JudgeRef.Start());
+
+    /// <summary>The model whose states the run's probe reads; null if the run has no probe.</summary>
+    internal JudgeRef? ProbeReader => Judge.Form != JudgeForm.Probe ? null
+        : Judged(Judge.Probe.Reader is { } reader ? RecipePaths.Absolute(reader) : JudgeRef.Start.Word);
+
+    /// <summary>Whether the run's probe judges a stage's samples.</summary>
+    internal bool IsProbed(StageRecipe stage) => stage.Spec.IsRollout && ProbeReader is { } reader && JudgeOf(stage) == reader;
+
+    /// <summary>Whether a stage's model, or one that it descends from, was taught to judge.</summary>
+    internal bool IsTaught(StageRecipe stage) => stage.Spec.TeachesJudging || StartOf(stage) is { } start && IsTaught(start);
+
+    /// <summary>Whether a stage's model is measured as a judge when the stage ends. Beside a probe, only one that it teaches is.</summary>
+    internal bool IsMeasured(StageRecipe stage) =>
+        stage.Spec.IsMeasured && (ProbeReader is null || stage.Spec.TeachesJudging || !stage.Spec.IsPolicy);
+
+    /// <summary>The distance from its reference at which a stage is to come to rest; null if it has none.</summary>
+    internal double? KlOf(StageRecipe stage) =>
+        stage.Kl ?? (stage.Spec.Keys.Contains("kl") && IsProbed(stage) && !stage.HasOwnLoss ? UsualKl : null);
+
+    /// <summary>Whether a stage measures how much its samples depend on their prompts.</summary>
+    internal bool WatchesRelevance(StageRecipe stage) => Revision >= Revisions.Fourth && StopsOnDrift(stage);
 
     /// <summary>The graders that teach a stage; null if it has no teacher, or if that is a person or no grader.</summary>
     public GraderSum? TeacherOf(StageRecipe stage) => stage.Teacher is not { IsPerson: false, Grader: var named } ? null
@@ -140,6 +165,7 @@ public sealed record Recipe
     /// </summary>
     public JudgeRef EvaluationJudge() => Judged(Evaluation?.Judge)
         ?? (Data.WorldPairs > 0 ? new JudgeRef.Oracle()
+        : ProbeReader is { } reader ? reader
         : Stages.FirstOrDefault(s => s.Spec.TeachesJudging) is { } teaching ? new JudgeRef.Stage(teaching.Name)
         : new JudgeRef.Start());
 

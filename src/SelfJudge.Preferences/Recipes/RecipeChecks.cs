@@ -35,6 +35,8 @@ internal static class RecipeChecks
         yield return (DialogueProblem(recipe.Model.DialogueTemplate) is null, "model.dialogue_template",
             DialogueProblem(recipe.Model.DialogueTemplate) ?? "");
         yield return (recipe.Judge.Templates.Count > 0, "judge.templates", "name at least one template");
+        yield return (recipe.Judge.Form == JudgeForm.Probe || recipe.Judge.Probe == new ProbeRecipe(), "judge.probe",
+            "goes with judge.form: probe");
         yield return (!recipe.Judge.Gate || recipe.Judge.GatePairs > 0, "judge.gate",
             "measures the judge on held-out pairs: give gate_pairs");
         yield return (!recipe.Judge.Gate || data.WorldPairs > 0 || data.HasPairs, "judge.gate",
@@ -174,6 +176,7 @@ internal static class RecipeChecks
         yield return (stage.Select != ModelSelection.HeldOut || stage.MeasureEvery > 0, "select",
             "held-out chooses among measured steps: give measure_every");
         yield return (stage.JudgeTemplates is not { Count: 0 }, "judge_templates", "name at least one template");
+        yield return (stage.Kl is null || !stage.HasOwnLoss, "kl", "sets the loss and its targets itself: leave loss and labels out");
         foreach (var check in stage.Loss.Checks())
             yield return check with { Key = $"loss.{check.Key}" };
         yield return (!stage.Labels.Soft || stage.Loss.TakesProbabilities, "labels.soft", "goes with a loss of kind sigmoid or distilled");
@@ -225,6 +228,10 @@ internal static class RecipeChecks
             "only the built-in world has an oracle");
         yield return (stage.Judge is null or JudgeRef.Policy.Word, "judge", "a teacher teaches the policy to judge: leave judge out");
         yield return (stage.Optimizer.Shards == 1, "optimizer.shards", "leave it out: a step with a teacher is computed on one host");
+        yield return (!teacher.IsPerson || !recipe.IsProbed(stage) || teacher is { Alone: false, Ask: TeacherChoice.Random }, "teacher",
+            "a person teaches a probe on random prompts: leave alone and ask out, or set judge.form=pointwise");
+        yield return (recipe.ProbeReader is null || recipe.Stages.Count(s => s.Teacher is not null) == 1, "teacher",
+            "a run has one probe: give only one stage a teacher");
         yield return (teacher.IsPerson || !teacher.Wait, "teacher.wait", $"goes with the teacher {TeacherRecipe.Person}");
         yield return (!teacher.IsPerson || stage.Steps != 1, "steps", "a person's labels are learned in the next step: give at least 2");
     }

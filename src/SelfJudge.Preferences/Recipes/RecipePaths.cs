@@ -12,6 +12,7 @@ public static class RecipePaths
         (string Key, string? Path)[] named =
         [
             ("model.path", recipe.Model.Path),
+            ("judge.probe.reader", recipe.Judge.Probe.Reader),
             ("model.dialogue_template", DialogueTemplate.IsFile(recipe.Model.DialogueTemplate) ? recipe.Model.DialogueTemplate : null),
             ("data.pairs", data.Pairs), ("data.prompts", data.Prompts), ("data.extra_answers", data.ExtraAnswers),
             .. data.Sources.Select((s, i) => ($"data.sources[{i}].path", (string?)s.Path)),

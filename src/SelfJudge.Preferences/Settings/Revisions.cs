@@ -15,6 +15,9 @@ public static class Revisions
     /// <summary>Guards against a policy that cheats its judge: JSFT adds synthetic negatives, and drift ends a stage.</summary>
     public const int Third = 3;
 
+    /// <summary>Answers that stop depending on their prompts count as drift too.</summary>
+    public const int Fourth = 4;
+
     /// <summary>The newest rules.</summary>
-    public const int Latest = Third;
+    public const int Latest = Fourth;
 }

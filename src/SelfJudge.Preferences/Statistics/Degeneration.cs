@@ -21,6 +21,18 @@ public static partial class Degeneration
     /// <summary>Whether more than a fifth of an answer's runs of four words have occurred in it before.</summary>
     public static bool Loops(string answer) => Repetition.Of(answer, LoopRun) > MostRepetition;
 
+    /// <summary>An answer's first word; empty if it has fewer than three, as a plain yes or no has.</summary>
+    internal static string Opening(string answer) => Words(answer) is [var first, _, _, ..] ? first : "";
+
+    /// <summary>How often two answers to different prompts have the same opening.</summary>
+    /// <param name="openings">Those of each prompt's answers.</param>
+    internal static double Alike(IReadOnlyList<IReadOnlyList<string>> openings)
+    {
+        static double Matches(IEnumerable<string> some) => some.Where(o => o.Length > 0).CountBy(o => o).Sum(n => Math.Pow(n.Value, 2));
+        var pairs = Math.Pow(openings.Sum(own => own.Count), 2) - openings.Sum(own => Math.Pow(own.Count, 2));
+        return pairs == 0 ? 0 : (Matches(openings.SelectMany(own => own)) - openings.Sum(Matches)) / pairs;
+    }
+
     /// <summary>The runs of letters and digits, in lower case.</summary>
     internal static string[] Words(string text) => [.. Word().Matches(text.ToLowerInvariant()).Select(m => m.Value)];
 

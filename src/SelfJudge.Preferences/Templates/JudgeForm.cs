@@ -8,6 +8,9 @@ public enum JudgeForm
 
     /// <summary>It reads one response and then a short question. The log-odds of Yes against No are the response's grade.</summary>
     Pointwise,
+
+    /// <summary>Linear heads on its hidden states score one response. The model itself is not trained for this.</summary>
+    Probe,
 }
 
 /// <summary>What a pointwise judge is asked after the end of a response.</summary>

@@ -46,6 +46,8 @@ public static class PointwiseTemplates
     /// <exception cref="ArgumentException">One of them does not exist.</exception>
     public static string? FindProblem(IReadOnlyList<string> names, JudgeForm? form)
     {
+        // A probe has no template. A model that is taught beside it grades.
+        form = form == JudgeForm.Probe ? JudgeForm.Pointwise : form;
         var forms = names.Select(name => JudgeTemplate.ByName(name).Form).ToList();
         var other = forms.FindIndex(f => f != (form ?? forms[0]));
         if (other < 0)

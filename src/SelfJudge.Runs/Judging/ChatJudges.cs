@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using SelfJudge.Modeling.Hosting;
 using SelfJudge.Preferences.Judging;
+using SelfJudge.Preferences.Probes;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Preferences.Templates;
 
@@ -53,9 +54,11 @@ public sealed class ChatJudges(IEnumerable<JudgeKind> registered)
         }
     }
 
-    /// <summary>The judge of an id: one of a kind, or else the host's model with these templates.</summary>
-    internal IJudge Of(string id, IModelHost host, IReadOnlyList<string> templates) =>
-        FindExternal(id) ?? HostJudge.Of(host, id, [.. templates.Select(JudgeTemplate.ByName)]);
+    /// <summary>The judge of an id: one of a kind, or else the host's model with a probe, its reward head or these templates.</summary>
+    internal IJudge Of(string id, IModelHost host, IReadOnlyList<string> templates, Probe? probe = null) => FindExternal(id)
+        ?? (probe is not null ? new ProbeJudge(new ProbeReader(host, id), probe)
+            : host.DescriptionOf(id).HasScalarHead ? new RewardJudge(host, id)
+            : HostJudge.Of(host, id, [.. templates.Select(JudgeTemplate.ByName)]));
 
     /// <summary>Null where the id is that of a model. A judge whose id says all about it is opened when it is first asked.</summary>
     internal IJudge? FindExternal(string id)

@@ -18,6 +18,7 @@ internal sealed record EvaluationJudge(JudgeRef Judge, string Name, string Descr
         EvaluationJudge Say(string name, string description, bool isIndependent) => new(judge, name, description, isIndependent);
         return judge switch
         {
+            _ when judge == recipe.ProbeReader => Say("probe", "the run's probe; not independent", false),
             JudgeRef.Oracle => Say(judge.Name, $"the world's gold oracle{(trains ? too : ", which training never asks")}", !trains),
             JudgeRef.Endpoint { At: var endpoint } => Say(judge.Name, $"{endpoint.Model} at {endpoint.Address}{too}", !trains),
             { IsOwn: false } => Say(judge.Name, $"{judge.Name}{too}", !trains),

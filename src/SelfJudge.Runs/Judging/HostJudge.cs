@@ -14,7 +14,7 @@ internal static class HostJudge
 {
     /// <exception cref="ArgumentException">The templates are of different forms.</exception>
     public static IJudge Of(IModelHost host, string model, IReadOnlyList<JudgeTemplate> templates) =>
-        ArePointwise(templates) ? new HostGrader(host, model, templates) : new InBothOrders(host, model, templates);
+        ArePointwise(templates) ? new PointwiseHostJudge(host, model, templates) : new InBothOrders(host, model, templates);
 
     /// <summary>
     /// Judges comparisons of any prompts by every template, as one request. Identical responses get the verdict on identical responses.
@@ -23,7 +23,7 @@ internal static class HostJudge
         IReadOnlyList<JudgeTemplate> templates, Cohort? cohort, CancellationToken cancellation)
     {
         if (ArePointwise(templates))
-            return await new HostGrader(host, model, templates).Verdicts(comparisons, cohort, cancellation);
+            return await new PointwiseHostJudge(host, model, templates).Verdicts(comparisons, cohort, cancellation);
         var encoder = host.EncoderOf(model);
         var prompts = new List<EncodedJudgePrompt>();
         foreach (var (prompt, first, second) in comparisons.Where(c => c.First != c.Second))

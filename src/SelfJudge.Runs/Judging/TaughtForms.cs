@@ -1,4 +1,5 @@
 using SelfJudge.Modeling.Checkpoints;
+using SelfJudge.Preferences.Judging;
 using SelfJudge.Preferences.Methods;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Preferences.Templates;
@@ -26,6 +27,10 @@ public static class TaughtForms
                 throw new RecipeException($"judge.templates: {problem}");
         if (recipe.Stages.FirstOrDefault(s => s.Teacher is not null && recipe.FormOf(s) != JudgeForm.Pointwise) is { } pairwise)
             throw new RecipeException($"stage {pairwise.Name}: a teacher teaches a judge that grades: set judge.form=pointwise");
+        foreach (var stage in recipe.Stages.Where(s => s.Kl is not null && recipe.FormOf(s) == JudgeForm.Pairwise))
+            if (recipe.JudgeOf(stage) is { Kind: null } judge && !IsRewardModel(recipe, judge)
+                && JudgeNeeds.FindProblem(stage, judge, JudgeAbilities.All & ~JudgeAbilities.Scores) is var (key, what))
+                throw new RecipeException($"stages.{stage.Name}.{key}: {what}");
         // Whoever names the form or a stage's templates has made a choice.
         foreach (var stage in recipe.Stages.Where(s => s.Spec.IsRollout && s.JudgeTemplates is null && recipe.Judge.Form is null))
             if (Of(recipe, recipe.JudgeOf(stage)) is { } taught && FormOf(taught) != recipe.FormOf(stage))
@@ -52,6 +57,13 @@ public static class TaughtForms
             return FormOf(taught) == FormOf(named) && judge is not JudgeRef.Folder ? named : taught;
         return judge is JudgeRef.Folder ? Pairwise(named) : named;
     }
+
+    private static bool IsRewardModel(Recipe recipe, JudgeRef judge) => judge switch
+    {
+        JudgeRef.Stage { Of: var name } => !recipe.Stages.Single(s => s.Name == name).Spec.IsPolicy,
+        JudgeRef.Folder { Path: var folder } => !AdapterFolder.IsAdapter(folder) && ModelFolder.ReadConfig(folder).ScalarHead,
+        _ => false,
+    };
 
     // A chat model can compare two answers without having been taught.
     private static List<string> Pairwise(IReadOnlyList<string> named)

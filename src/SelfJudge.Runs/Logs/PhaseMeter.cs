@@ -19,10 +19,12 @@ internal sealed class PhaseMeter(TimeProvider time)
     public async Task<T> Count<T>(Task<T> work, int items = 1)
     {
         var result = await work;
-        var done = _phase!.Done + items;
-        _phase = _phase with { Done = done, SecondsLeft = time.GetElapsedTime(_began).TotalSeconds * (_phase.Count - done) / done };
+        Reach(_phase!.Done + items);
         return result;
     }
+
+    public void Reach(int done) =>
+        _phase = _phase! with { Done = done, SecondsLeft = time.GetElapsedTime(_began).TotalSeconds * (_phase.Count - done) / done };
 
     /// <summary>Runs a whole phase in consecutive batches.</summary>
     public async Task<IReadOnlyList<TResult>> InBatches<TItem, TResult>(string name, IReadOnlyList<TItem> items,

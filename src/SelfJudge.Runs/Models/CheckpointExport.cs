@@ -30,15 +30,23 @@ public static partial class CheckpointExport
         if (snapshot.Lora is { } adapter)
         {
             AdapterFolder.Write(target, adapter, start ?? run.Path, snapshot.Weights);
-            JudgeCard.Write(target, recipe.TemplatesOf(stage));
+            WriteJudge();
             return target;
         }
         var like = Array.Find([run.OutputOf(recipe, stage), start], Directory.Exists)
             ?? throw new CheckpointException($"{file} has no configuration until stage {stage.Name} has ended: name it then");
         ModelFolder.Write(target, ModelFolder.ReadConfig(like), snapshot.Weights, ModelFolder.ReadTokenizer(like),
             chatTemplate: ModelFolder.FindChatTemplate(like)?.Source);
-        JudgeCard.Write(target, recipe.TemplatesOf(stage));
+        WriteJudge();
         return target;
+
+        void WriteJudge()
+        {
+            if (!stage.Spec.TeachesJudging && ProbeFile.Find(run.Path) is { } probe)
+                ProbeFile.Write(target, probe);
+            else
+                JudgeCard.Write(target, recipe.TemplatesOf(stage));
+        }
     }
 
     [GeneratedRegex(@"^(?<run>(.*[/\\])?)checkpoints[/\\]step-(?<step>[0-9]{1,15})(\.safetensors|/)?$")]

@@ -1,3 +1,5 @@
+using SelfJudge.Modeling.Checkpoints;
+using SelfJudge.Modeling.Decoders;
 using SelfJudge.Modeling.Hosting;
 using SelfJudge.Modeling.Learning;
 using SelfJudge.Modeling.Sampling;
@@ -7,6 +9,7 @@ using SelfJudge.Preferences.Methods;
 using SelfJudge.Preferences.Randomness;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Preferences.Sampling;
+using SelfJudge.Preferences.Settings;
 using SelfJudge.Preferences.Templates;
 using SelfJudge.Runs.Folders;
 using SelfJudge.Runs.Judging;
@@ -22,17 +25,23 @@ namespace SelfJudge.Runs.Planning;
 /// <param name="UntrainedAnswer">Sampling one answer of the model that the run starts from.</param>
 public sealed record RunSpeeds(IReadOnlyDictionary<string, double> Steps, double JudgedPair, double Answer, double UntrainedAnswer)
 {
+    /// <summary>Fitting the relevance head; 0 if the run needs none, or has it in the cache.</summary>
+    internal double Relevance { get; init; }
+
+    /// <summary>Reading one pair for the probe.</summary>
+    internal double ProbedPair { get; init; }
+
     /// <summary>Times small batches of each kind of work on the run's model, at learning rate 0. It writes nothing.</summary>
     /// <param name="probe">The time that each of about four measurements may take, if the model is fast enough.</param>
     public static async Task<RunSpeeds> Measure(Recipe recipe, TrainingData data, ModelHostOptions options, TimeSpan probe,
         CancellationToken cancellation)
     {
         using var host = new ModelHost(options);
-        var start = await RunModels.EnsureLoaded(host, Probe.Run, recipe, new RunFolder("."), null);
-        return await new Probe(recipe, data, host, start, probe.TotalSeconds, cancellation).Measure();
+        var start = await RunModels.EnsureLoaded(host, Timing.Run, recipe, new RunFolder("."), null);
+        return await new Timing(recipe, data, host, start, probe.TotalSeconds, cancellation).Measure();
     }
 
-    private sealed class Probe(Recipe recipe, TrainingData data, ModelHost host, string model, double seconds,
+    private sealed class Timing(Recipe recipe, TrainingData data, ModelHost host, string model, double seconds,
         CancellationToken cancellation)
     {
         public const string Run = "plan";
@@ -54,7 +63,8 @@ public sealed record RunSpeeds(IReadOnlyDictionary<string, double> Steps, double
         public async Task<RunSpeeds> Measure()
         {
             var limit = recipe.Sampling.MaxNewTokens;
-            var answer = Encoded.Average(p => Math.Min(p.Chosen.Length, limit));
+            var isNew = recipe.Revision >= Revisions.Fourth || recipe.ProbeReader is not null;
+            var answer = isNew ? await OwnLength() : Encoded.Average(p => Math.Min(p.Chosen.Length, limit));
             var prompt = Enumerable.Range(0, PairsLookedAt).Average(n => _encoder.EncodePrompt(data.Prompt(n), limit).Length);
             var read = await Reading(recipe.Stages[^1]);
             var drawn = await Sampling(recipe.Stages.Max(s => s.Spec.IsRollout ? s.Samples : 1), read);
@@ -70,16 +80,36 @@ public sealed record RunSpeeds(IReadOnlyDictionary<string, double> Steps, double
             {
                 var judged = recipe.FormOf(stage) == JudgeForm.Pointwise ? prompt + stage.Samples * answer
                     : stage.Spec.ComparisonsOfPrompt(stage) * (prompt + 2 * answer);
-                var learned = PromptsWithPairs * Math.Max(1, stage.Spec.PairsOfPrompt(stage)) * 2 * (prompt + answer);
+                judged *= recipe.IsProbed(stage) && recipe.JudgeOf(stage) is JudgeRef.Folder ? 1 + ReaderCost() : 1;
+                var learned = (recipe.KlOf(stage) is null ? PromptsWithPairs : 1)
+                    * Math.Max(1, stage.Spec.PairsOfPrompt(stage)) * 2 * (prompt + answer);
                 // Without a measurement: a reference, a forward and a backward pass.
                 steps[stage.Name] = stage.Prompts * (read * (prompt + judged) + drawn * stage.Samples * answer
                     + (preferring ?? 3 * read) * learned);
                 // A teacher's new labels are few beside those that the judge learns again.
-                steps[stage.Name] += (stage.Teacher?.ReplayedOf(stage.Prompts) ?? 0) * (preferring ?? 3 * read) * judged;
+                steps[stage.Name] += (recipe.IsProbed(stage) ? 0 : stage.Teacher?.ReplayedOf(stage.Prompts) ?? 0)
+                    * (preferring ?? 3 * read) * judged;
             }
             return new RunSpeeds(steps, read * Encoded.Average(SharedTokens), read * prompt + drawn * answer,
-                read * prompt + drawn * Math.Max(answer, UntrainedShareOfLimit * limit));
+                read * prompt + drawn * (isNew ? answer : Math.Max(answer, UntrainedShareOfLimit * limit)))
+            {
+                Relevance = isNew ? ReaderCost() * new RelevanceFit(new ProbeReader(host, model)).Seconds(read, drawn) : 0,
+                ProbedPair = ReaderCost() * read * Encoded.Average(SharedTokens),
+            };
         }
+
+        // A model's own answers may be several times as long as the data's.
+        private async Task<double> OwnLength()
+        {
+            var sampled = await Task.WhenAll(Enumerable.Range(0, Batch).Select(n => host.SampleAsync(model,
+                new(_encoder.EncodePrompt(data.Prompt(n), recipe.Sampling.MaxNewTokens), [(ulong)n], recipe.Sampling), null,
+                cancellation)));
+            return sampled.Average(samples => samples[0].Ids.Length);
+        }
+
+        // Another reader is not loaded for this. Its time is taken to grow with its size.
+        private double ReaderCost() => recipe.Judge.Probe.Reader is not { } reader ? 1
+            : (double)ParameterLayout.Of(ModelFolder.ReadConfig(reader)).Size / ParameterLayout.Of(host.DescriptionOf(model).Config).Size;
 
         // For data that has only prompts: answers of a typical length.
         private static List<PreferenceExample> StandIns(Recipe recipe, TrainingData data)

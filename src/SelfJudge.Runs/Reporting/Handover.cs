@@ -34,15 +34,17 @@ internal sealed class Handover(Recipe recipe, RunResult result, IReadOnlyList<Me
     {
         if (result.JudgeChecks.FirstOrDefault(c => c.Stage == _last) is { Warning: { } warning })
             return ToControl($"{_last} was skipped, because its judge failed the check: {warning}",
-                "A judge needs at least some hundred training pairs to leave chance. Give it more time or more pairs.");
+                recipe.ProbeReader is not null ? "A probe learns a style more easily than facts. Give it more pairs, or a larger reader."
+                    : "A judge needs at least some hundred training pairs to leave chance. Give it more time or more pairs.");
         var watch = new StageWatch(recipe, recipe.Stages[^1], metrics.Where(m => m.Stage == _last));
         if (watch.Drift is { } drift)
             return ToControl($"the samples of {_last} drifted at step {drift.Step} ({drift})",
-                $"Lower the learning_rate of {_last}, raise its labels.margin, or teach the judge more negatives.");
+                recipe.KlOf(recipe.Stages[^1]) is not null ? "Give it a lower --kl."
+                    : $"Lower the learning_rate of {_last}, raise its labels.margin, or teach the judge more negatives.");
         if (watch.StoppingAlarm is { } alarm)
             return ToControl($"the judge began to mislead {_last} at step {alarm.Step}",
                 "Teach the judge for longer, or on pairs of the model's own samples.");
-        return metrics.Any(m => m.Stage == _last && m.Values.ContainsKey("loss")) ? null
+        return recipe.Stages[^1].Kl == 0 || metrics.Any(m => m.Stage == _last && m.Values.ContainsKey("loss")) ? null
             : ToControl($"{_last} found no pair to learn from", $"Lower the labels.margin of {_last}, or teach the judge for longer.");
     }
 
@@ -51,6 +53,10 @@ internal sealed class Handover(Recipe recipe, RunResult result, IReadOnlyList<Me
         if (PolicyOf(_last) is not { } last)
             return new HandoverResult(_last, $"The result is {Called(_last)}, which was not compared with {_control}.", null);
         var wins = $"wins {Rate(last)} against {_control}";
+        // The judge prefers whichever model has more of its taste, and only the last stage was told how far to go.
+        if (!IsIndependent && recipe.KlOf(recipe.Stages[^1]) is not null)
+            return new HandoverResult(_last, $"The result is {Called(_last)}. It {wins} {Opinion}, which is no evidence either way.",
+                NameAJudge);
         if (last.WinRate < 0.5)
             return ToControl($"{_last} did not help: it {wins}, {Opinion}",
                 "Teach the judge for longer, or on pairs of the model's own samples.");

@@ -15,18 +15,20 @@ public sealed record Headline(string? Outcome, string? Judge, bool IsJudgeDoubtf
     {
         var check = result.JudgeChecks.LastOrDefault(c => c.Warning is not null) ?? (result.JudgeChecks is [.., var last] ? last : null);
         var outcome = result.Handover?.Conclusion ?? OutcomeOf(result);
-        var headline = new Headline(outcome is null ? null : outcome + ScoreOf(result), check is null ? null : JudgeOf(check),
-            check?.Warning is not null)
+        var headline = new Headline(outcome is null ? result.Distance : $"{outcome}{ScoreOf(result)} {result.Distance}".TrimEnd(),
+            check is null ? null : JudgeOf(check), check?.Warning is not null)
         { Remedy = result.Handover?.Remedy };
         return result.Teaching is not { } taught || headline.IsJudgeDoubtful ? headline
-            : headline with { Judge = JudgeOf(taught), IsJudgeDoubtful = taught.AccuracyCi95 is not [> 0.5, _] };
+            : headline with { Judge = JudgeOf(taught, result), IsJudgeDoubtful = taught.AccuracyCi95 is not [> 0.5, _] };
     }
 
-    private static string JudgeOf(TeachingResult taught)
+    private static string JudgeOf(TeachingResult taught, RunResult result)
     {
+        var which = RecipeFile.ParseOfRun(result.Recipe, "recipe").ProbeReader is null ? "the latest labels before it learned them"
+            : "the labels, each left out of its fit";
         var used = $"{taught.Stage} learned {taught.Labels} labels, and used its judge in {taught.JudgeSteps} of {taught.Steps} steps.";
         return taught.AccuracyCi95 is not [var low, var high] ? $"{used} No label told samples apart."
-            : $"{used} The judge agreed with {taught.Accuracy * 100:0} % of the latest labels before it learned them (95 %: "
+            : $"{used} The judge agreed with {taught.Accuracy * 100:0} % of {which} (95 %: "
                 + $"{low * 100:0}–{high * 100:0}), which {(low > 0.5 ? "is" : "is not shown to be")} better than chance.";
     }
 

@@ -19,7 +19,11 @@ internal static class PaperDepartures
         // A report is shown also where template files are gone, so only names and the form are looked at.
         var isPointwise = recipe.Judge.Form == JudgeForm.Pointwise
             || PointwiseTemplates.BuiltIn.Any(t => recipe.TemplatesOf(stage).Contains(t.Name));
-        if (isPointwise)
+        if (recipe.KlOf(stage) is { } kl)
+            departures.Add($"its update comes to rest {kl} nats from the reference");
+        if (recipe.IsProbed(stage))
+            departures.Insert(0, "a probe on hidden states scores one response at a time, where the paper's judge compares two");
+        else if (isPointwise)
             departures.Insert(0, "its judge grades one response at a time, where the paper's compares two");
         if (spec.TeachesJudging && (stage.Negatives is { } share ? share > 0 : isPointwise || recipe.Revision >= Revisions.Third))
             departures.Add("it also learns to reject synthetic answers such as echoes of the prompt");

@@ -44,7 +44,7 @@ internal static class RunHealth
                     yield return Value($"{sign.Name}, lowest mean of {sign.Steps} steps", means.Min(m => m.Mean), $"at least {sign.Least}",
                         v => v >= sign.Least);
             // Where samples are identical, or the judge's orders disagree and must agree, a step has nothing to learn from.
-            if (rows.Count > 0)
+            if (rows.Count > 0 && stage.Kl != 0)
                 yield return Value("steps that had a pair to learn from, share", rows.Average(r => r.Values.ContainsKey("loss") ? 1.0 : 0),
                     $"at least {LeastLearned:0.###}", v => v >= LeastLearned);
         }
@@ -56,6 +56,9 @@ internal static class RunHealth
         if (Ends("objective/entropy") is { IsTrend: true } entropy)
             yield return Value("share of the policy's initial entropy that remains", entropy.Last / entropy.First,
                 $"at least {LeastEntropy:0.###}", v => v >= LeastEntropy);
+        if (recipe.KlOf(stage) is > 0 and var target && KlControl.After(stage, target, rows) is { Reached: { } reached } distance)
+            yield return Value("KL from the reference at the end, nats per answer", reached,
+                $"{KlControl.Least * target:0.##} to {KlControl.Most * target:0.##}", _ => distance.IsWithinBand);
         foreach (var drift in stage.Spec.IsOnPolicy ? DriftWatch.After(stage, rows).Furthest : [])
             yield return Value($"{drift.Sign.Name}, furthest from the first steps' {drift.First:0.00}", drift.Now, drift.Sign.Healthy,
                 _ => !drift.IsBeyondLimit);

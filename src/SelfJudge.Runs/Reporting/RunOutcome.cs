@@ -1,14 +1,17 @@
 using System.Runtime.InteropServices;
 using SelfJudge.Abstractions;
+using SelfJudge.Modeling.Checkpoints;
 using SelfJudge.Modeling.Files;
 using SelfJudge.Preferences.Evaluation;
 using SelfJudge.Preferences.Judging;
+using SelfJudge.Preferences.Methods;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Preferences.Statistics;
 using SelfJudge.Preferences.Templates;
 using SelfJudge.Runs.Folders;
 using SelfJudge.Runs.Judging;
 using SelfJudge.Runs.Logs;
+using SelfJudge.Runs.Stages;
 using SelfJudge.Runs.Teaching;
 using SelfJudge.World;
 
@@ -84,6 +87,7 @@ internal sealed class RunOutcome(Recipe recipe, RunFolder folder, IReadOnlyList<
                     s.Tokens / Math.Max(1e-9, s.Seconds), s.TrainedParameters, s.Output, s.ModelStep))],
             Judges = judges,
             JudgeChecks = checks,
+            Distance = DistanceOf(metrics),
             Teaching = TeachingOf(metrics),
             Health = RunHealth.Of(recipe, checks, metrics),
             Interruptions = [.. InterruptionLog.Read(folder)],
@@ -113,11 +117,21 @@ internal sealed class RunOutcome(Recipe recipe, RunFolder folder, IReadOnlyList<
             isMeasured ? [last[Lesson.AccuracyLow], last[Lesson.AccuracyHigh]] : []);
     }
 
+    private string JudgeOf(StageRecipe stage) => !recipe.IsProbed(stage) ? recipe.JudgeOf(stage).Called
+        : ProbeFile.Find(folder.OutputOf(recipe, stage)) is null ? $"{stage.From}, which did better than the probe" : "the probe";
+
+    private string? DistanceOf(List<MetricsRow> metrics) => string.Join(' ',
+        from stage in recipe.Stages
+        let kept = stages.FirstOrDefault(summary => summary.Name == stage.Name)?.ModelStep // a stage may have gone back
+        let steps = metrics.FindAll(row => row.Stage == stage.Name && !(row.StageStep > kept + 1))
+        where recipe.KlOf(stage) is { } target && (steps.Count > 0 || target == 0)
+        select $"{KlControl.After(stage, recipe.KlOf(stage)!.Value, steps).Outcome}.") is [_, ..] said ? said : null;
+
     private JudgeCheckResult CheckOf(string stage, JudgeCheck check) =>
         new JudgeCheckResult
         {
             Stage = stage,
-            Judge = recipe.JudgeOf(recipe.Stages.Single(s => s.Name == stage)).Called,
+            Judge = JudgeOf(recipe.Stages.Single(s => s.Name == stage)),
             Pairs = check.Pairs,
             Seconds = check.Seconds,
             Accuracy = check.Accuracy,

@@ -12,6 +12,8 @@ internal sealed class DriftWatch(StageRecipe stage)
 {
     public const string Echoes = "completions/echo_ratio", Loops = "completions/loop_ratio", Variety = "completions/distinct_ratio";
 
+    public const string Relevance = "completions/relevance", Alike = "completions/same_opening_ratio";
+
     private const string Length = "completions/mean_length";
 
     // With fewer prompts in a mean, the differences between prompts would raise alarms.
@@ -26,6 +28,14 @@ internal sealed class DriftWatch(StageRecipe stage)
         new(Loops, "share of loops", "a rise of at most 0.15", (first, now) => (now - first) / 0.15),
         new(Length, "mean length", "half to twice the first", (first, now) => Math.Abs(Math.Log2(now / first))),
         new(Variety, "share of distinct samples", "at least 0.6 of the first", (first, now) => (1 - now / first) / 0.4),
+    ];
+
+    // Logged from revision 4 on. A first relevance below 2 counts as 2, or noise would raise alarms.
+    // Answers that would fit any prompt keep about half of it.
+    private static readonly DriftSign[] OfPrompts =
+    [
+        new(Relevance, "relevance to the prompts", "at least 0.7 of the first", (first, now) => (first - now) / Math.Max(2, first) / 0.3),
+        new(Alike, "share of equal openings", "a rise of at most 0.5", (first, now) => (now - first) / 0.5),
     ];
 
     private readonly int _window = Math.Max(FewestSteps, (PromptsOfWindow + stage.Prompts - 1) / Math.Max(1, stage.Prompts));
@@ -59,16 +69,17 @@ internal sealed class DriftWatch(StageRecipe stage)
             _recent.Dequeue();
         if (_recent.Count < _window)
             return;
-        var means = Array.ConvertAll(Signs, sign => _recent.Average(row => row.Values[sign.Metric]));
+        DriftSign[] signs = [.. Signs, .. OfPrompts.Where(sign => step.Values.ContainsKey(sign.Metric))];
+        var means = Array.ConvertAll(signs, sign => _recent.Average(row => row.Values[sign.Metric]));
         if (_first is null)
         {
             _first = means;
             SoundStep = step.StageStep;
             return;
         }
-        List<Drift> drifts = [.. Signs.Select((sign, i) => new Drift(step.StageStep, sign, _first[i], means[i]))];
-        // Shorter or longer answers may be just what a user's grader asks for.
-        if (step.Values.ContainsKey(GraderScores.Unscored))
+        List<Drift> drifts = [.. signs.Select((sign, i) => new Drift(step.StageStep, sign, _first[i], means[i]))];
+        // Shorter or longer answers may be just what a user's grader or labels ask for.
+        if (step.Values.ContainsKey(GraderScores.Unscored) || step.Values.ContainsKey(KlControl.Kl))
             drifts.RemoveAll(drift => drift.Sign.Metric == Length);
         Furthest = Furthest.Count == 0 ? drifts : [.. Furthest.Zip(drifts, (before, now) => now.Extent > before.Extent ? now : before)];
         Alarm ??= drifts.Where(d => d.IsBeyondLimit).MaxBy(d => d.Extent);

@@ -1,3 +1,4 @@
+using SelfJudge.Abstractions;
 using SelfJudge.Modeling.Hosting;
 
 namespace SelfJudge.Runs.Stages;
@@ -20,5 +21,15 @@ internal static class HostFigures
         yield return KeyValuePair.Create("idle_ratio/judge", 1 - judging / seconds);
         yield return KeyValuePair.Create("idle_ratio/trainer", 1 - training / seconds);
         yield return KeyValuePair.Create("idle_ratio/device", Math.Max(0, 1 - (sampling + judging + training) / seconds));
+    }
+
+    /// <summary>What the device does for a step that has taken long, with the tokens sampled of the most that it can need.</summary>
+    internal static RunPhase? LongStep(StageContext context, HostTotals before, TimeSpan taken)
+    {
+        if (taken < TimeSpan.FromSeconds(45) || !context.Stage.Spec.IsRollout || context.Host.Status is not { Work: { } work } status)
+            return null;
+        var most = (int)Math.Min(int.MaxValue, (long)context.Stage.Prompts * context.Stage.Samples * context.Recipe.Sampling.MaxNewTokens);
+        return new RunPhase($"{taken.TotalSeconds:0} s into the step, {$"{work}".ToLowerInvariant()}; tokens",
+            (int)Math.Min(most, status.Totals.SampledTokens - before.SampledTokens), most, null);
     }
 }

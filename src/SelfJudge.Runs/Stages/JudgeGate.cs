@@ -1,5 +1,3 @@
-using SelfJudge.Abstractions;
-using SelfJudge.Modeling.Hosting;
 using SelfJudge.Preferences.Data;
 using SelfJudge.Preferences.Judging;
 using SelfJudge.Preferences.Methods;
@@ -12,22 +10,41 @@ using SelfJudge.Runs.Logs;
 namespace SelfJudge.Runs.Stages;
 
 /// <summary>Measures a stage's judge before the stage learns from it.</summary>
-internal static class JudgeGate
+internal sealed class JudgeGate(StageContext context, ChatJudges chats, PhaseMeter phase)
 {
-    /// <summary>
-    /// Measures a stage's judge or reward model on held-out pairs; null if there are no pairs. The oracle and graders define what is
-    /// better, so they are not measured.
-    /// </summary>
-    public static async Task<JudgeCheck?> Measure(IModelHost host, ChatJudges chats, StageFeedback feedback, Recipe recipe,
-        StageRecipe stage, TrainingData data, PhaseMeter phase)
+    // Fewer held-out pairs than these can hardly tell a judge from chance.
+    private const int EnoughPairs = 100;
+
+    private IReadOnlyList<PreferenceExample> Pairs =>
+        HeldOutSample.Of(context.Data.HeldOutPairs, context.Recipe.Judge.GatePairs, Seeds.Derive(context.Recipe.Seed, "judge gate"));
+
+    /// <summary>Measures what a probe learned from labels; null if there are none.</summary>
+    /// <param name="mayUseLabels">Whether few held-out pairs are joined by the labelled ones, each judged by a fit without it.</param>
+    public async Task<JudgeCheck?> Measure(ProbeLearner learner, bool mayUseLabels)
     {
-        var pairs = HeldOutSample.Of(data.HeldOutPairs, recipe.Judge.GatePairs, Seeds.Derive(recipe.Seed, "judge gate"));
-        if (pairs.Count == 0 || feedback.Model == JudgeSource.Oracle.Id || recipe.JudgeOf(stage).Kind == GraderSum.Kind)
+        if (Pairs is not { Count: > 0 } pairs || learner.Probe.Preference is not { } learned)
+            return null;
+        var started = context.Host.Time.GetTimestamp();
+        var correct = await learner.Judge(pairs, learned.Head);
+        var joined = mayUseLabels && pairs.Count < EnoughPairs ? learned.Pairs : 0;
+        return new JudgeCheck(pairs.Count + joined, (correct.Sum() + joined * learned.Accuracy) / (pairs.Count + joined), 1, 0,
+            correct.Average(right => right == 0.5 ? 1.0 : 0), context.Host.Time.GetElapsedTime(started).TotalSeconds)
+        { LengthBaseline = joined > 0 ? null : JudgeMetrics.Context(pairs)[JudgeMetrics.LengthBaseline] };
+    }
+
+    /// <summary>
+    /// Measures any other judge on held-out pairs; null if there are none. The oracle and graders define what is better, so they are not
+    /// measured.
+    /// </summary>
+    public async Task<JudgeCheck?> Measure(string model, bool isRewardModel)
+    {
+        var (recipe, stage, _, _, host, _, _) = context;
+        if (Pairs is not { Count: > 0 } pairs || model == JudgeSource.Oracle.Id || recipe.JudgeOf(stage).Kind == GraderSum.Kind)
             return null;
         var started = host.Time.GetTimestamp();
-        var measured = feedback.Kind == FeedbackKind.RewardModel ? await JudgeMetrics.MeasureRewards(host, feedback.Model, pairs, phase)
-            : chats.FindExternal(feedback.Model) is { } external ? await JudgeMetrics.Measure(external, pairs)
-            : await JudgeMetrics.Measure(host, feedback.Model, pairs, [.. recipe.TemplatesOf(stage).Select(JudgeTemplate.ByName)], phase);
+        var measured = isRewardModel ? await JudgeMetrics.MeasureRewards(host, model, pairs, phase)
+            : chats.FindExternal(model) is { } external ? await JudgeMetrics.Measure(external, pairs)
+            : await JudgeMetrics.Measure(host, model, pairs, [.. recipe.TemplatesOf(stage).Select(JudgeTemplate.ByName)], phase);
         // Consistency is undefined if the judge gave no verdict on any pair.
         double Figure(string name) => double.IsNaN(measured.Figures[name]) ? 0 : measured.Figures[name];
         var judge = recipe.JudgeOf(stage);
@@ -39,13 +56,14 @@ internal static class JudgeGate
 
     /// <summary>A warning about a stage's judge; null if the judge is sound.</summary>
     /// <exception cref="JudgeGateException">The judge is not sound, and the recipe's gate refuses it.</exception>
-    public static string? Verdict(JudgeCheck? check, Recipe recipe, StageRecipe stage)
+    public static string? Warning(JudgeCheck? check, Recipe recipe, StageRecipe stage)
     {
         // A teacher's labels decide step by step whether the judge is learned from.
         if (stage.Teacher is not null || check?.FindProblem(recipe.Judge.GateSwapConsistency) is not { } problem)
             return null;
-        var warning = $"stage {stage.Name} learns from {recipe.JudgeOf(stage).Called}: {problem}";
-        var remedy = $"teach it to judge first (jsft, for longer or at a higher rate), or name another "
+        var warning = $"stage {stage.Name} learns from {(recipe.IsProbed(stage) ? "the probe" : recipe.JudgeOf(stage).Called)}: {problem}";
+        var remedy = recipe.IsProbed(stage) ? "give it more pairs, or a larger model as judge.probe.reader"
+            : $"teach it to judge first (jsft, for longer or at a higher rate), or name another "
             + $"{(stage.Spec.IsRewarded ? "reward" : "judge")} in stages.{stage.Name}";
         if (recipe.IsOnTrial(stage))
             return $"{warning}. The stage is skipped, and the result is the model of {recipe.Control}";

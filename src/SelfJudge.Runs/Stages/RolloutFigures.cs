@@ -39,6 +39,8 @@ public static class RolloutFigures
         };
         if (rewards.Count > 0)
             figures["rewards/mean"] = rewards.Average();
+        if (batches[0].Openings is not null)
+            figures[DriftWatch.Alike] = Degeneration.Alike([.. batches.Select(b => b.Openings!)]);
         // Each mean covers only the prompts that have the figure.
         foreach (var figure in batches.SelectMany(b => b.Figures).GroupBy(f => f.Key))
             figures[figure.Key] = figure.Average(f => f.Value);

@@ -99,6 +99,8 @@ internal sealed class StageBatches(Recipe recipe, StageRecipe stage, TrainingDat
     /// <summary>Static pairs.</summary>
     public IReadOnlyList<PreferencePair> Offline(int step) => [.. OfflineExamples(step).Select(e => ExampleBuilder.Pair(encoder, e))];
 
+    public int PairsOfEpoch => _pairs.Value.Places.Length;
+
     /// <summary>The pairs of a step as the data has them.</summary>
     public IEnumerable<PreferenceExample> OfflineExamples(int step) =>
         Enumerable.Range(0, stage.Prompts).Select(i => data.Pairs[_pairs.Value.Places[_pairs.Value.Order[(long)step * stage.Prompts + i]]]);

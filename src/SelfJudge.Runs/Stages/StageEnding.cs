@@ -8,7 +8,7 @@ using SelfJudge.Runs.Logs;
 namespace SelfJudge.Runs.Stages;
 
 /// <summary>Measures a stage's model after its last step, and writes it out.</summary>
-internal sealed class StageEnding(StageContext context, HeldOutMeasures measures, StageBatches batches)
+internal sealed class StageEnding(StageContext context, HeldOutMeasures measures, StageBatches batches, StageJudge stageJudge)
 {
     private Recipe Recipe => context.Recipe;
     private StageRecipe Stage => context.Stage;
@@ -18,14 +18,14 @@ internal sealed class StageEnding(StageContext context, HeldOutMeasures measures
     {
         var pairs = measures.Pairs;
         // A stage that was skipped has the model that it started from.
-        var judge = Stage.Spec.IsMeasured && pairs.Count > 0 && progress.Step > 0 ? await measures.AsJudge() : null;
+        var judge = Recipe.IsMeasured(Stage) && pairs.Count > 0 && progress.Step > 0 ? await measures.AsJudge() : null;
         var output = context.Folder.OutputOf(Recipe, Stage);
         await WriteLastStep(context.StepsBefore + progress.Step);
         if (judge is not null)
             JudgedPairRow.Write(context.Folder.JudgedPairsOf(Recipe, Stage), pairs, judge.Correct);
         await context.Host.SaveAsync(context.Policy, output, BaseModel(), ModelOrigin.Of(Recipe, Stage));
         if (Stage.Spec.IsPolicy)
-            JudgeCard.Write(output, Recipe.TemplatesOf(Stage));
+            stageJudge.Save(output, progress);
         return new StageSummary
         {
             Name = Stage.Name,

@@ -14,10 +14,13 @@ internal sealed record StageProgress(int Step, double Seconds, long Tokens, Trip
     JudgeCheck? JudgeCheck = null)
 {
     private const string KlCounter = "kl_coefficient", InconsistentCounter = "triplets_inconsistent_skipped",
-        JudgeCounters = "judge_check/", LabelsCounter = "labels_learned";
+        JudgeCounters = "judge_check/", LabelsCounter = "labels_learned", ReferenceCounter = "judged_by_reference";
 
     /// <summary>How many of the teacher's labels are learned.</summary>
     public int LabelsLearned { get; init; }
+
+    /// <summary>Whether the model that the stage started from proved a better judge than the probe.</summary>
+    public bool IsJudgedByReference { get; init; }
 
     public static StageProgress None { get; } = new(0, 0, 0, TripletCounts.None);
 
@@ -36,6 +39,8 @@ internal sealed record StageProgress(int Step, double Seconds, long Tokens, Trip
         };
         if (KlCoefficient is { } kl)
             counters[KlCounter] = kl;
+        if (IsJudgedByReference)
+            counters[ReferenceCounter] = 1;
         if (LabelsLearned > 0)
             counters[LabelsCounter] = LabelsLearned;
         foreach (var (name, value) in JudgeCheck?.ToFigures() ?? new Dictionary<string, double>())
@@ -53,7 +58,7 @@ internal sealed record StageProgress(int Step, double Seconds, long Tokens, Trip
                 (long)Counter("triplets_identical_skipped"), (long)Counter("triplets_duplicates_dropped"),
             (long)counters.GetValueOrDefault(InconsistentCounter)),
             counters.TryGetValue(KlCounter, out var kl) ? kl : null, JudgeCheckOf(counters))
-        { LabelsLearned = (int)counters.GetValueOrDefault(LabelsCounter) };
+        { LabelsLearned = (int)counters.GetValueOrDefault(LabelsCounter), IsJudgedByReference = counters.ContainsKey(ReferenceCounter) };
     }
 
     private static JudgeCheck? JudgeCheckOf(IReadOnlyDictionary<string, double> counters)

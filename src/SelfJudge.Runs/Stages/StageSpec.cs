@@ -17,7 +17,11 @@ internal static class StageSpec
     public static TrainingSpec Of(string runId, Recipe recipe, StageRecipe stage, string initial) =>
         new(RunModels.IdOf(runId, stage.Name), initial, stage.HasReference ? initial : null, ToLora(stage.Adapter),
             Seeds.Derive(recipe.Seed, $"{stage.Name}/adapter"), ToOptions(stage.Optimizer, recipe.Revision, recipe.SharesPasses(stage)))
-        { Head = HeadOf(stage.Spec), Loss = stage.Loss, UnloadsStart = stage.Optimizer.Offload && OnlyStartsFromItsModel(stage) };
+        {
+            Head = HeadOf(stage.Spec),
+            Loss = recipe.KlOf(stage) is null ? stage.Loss : KlControl.Loss,
+            UnloadsStart = stage.Optimizer.Offload && OnlyStartsFromItsModel(stage),
+        };
 
     /// <summary>Whether a stage never asks the model that it starts from. Only supervised ones do not.</summary>
     internal static bool OnlyStartsFromItsModel(StageRecipe stage) => stage.Spec is { Data: StepData.Examples, IsRollout: false };

@@ -7,6 +7,7 @@ using SelfJudge.Preferences.Randomness;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Preferences.Templates;
 using SelfJudge.Preferences.Tournaments;
+using SelfJudge.Runs.Judging;
 using SelfJudge.Runs.Teaching;
 
 namespace SelfJudge.Runs.Stages;
@@ -15,18 +16,20 @@ namespace SelfJudge.Runs.Stages;
 /// Asks a stage's teacher about a few prompts of each step, and makes lessons of the labels. Checkpoints count the labels that are learned,
 /// and labels keep their order. So a resumed stage asks for none again, and learns each one as new exactly once.
 /// </summary>
-internal sealed class StageTeacher
+internal sealed class StageTeacher : IStageTeacher
 {
     private readonly StageContext _context;
+    private readonly StageJudge _judge;
     private readonly TeacherRecipe _teacher;
     private readonly LabelBook _book;
     private readonly LabelChoice _choice;
     private readonly List<LabelQuestion> _questions;
     private List<Labelled> _labels;
 
-    public StageTeacher(StageContext context)
+    public StageTeacher(StageContext context, StageJudge judge)
     {
         _context = context;
+        _judge = judge;
         _teacher = context.Stage.Teacher!;
         _book = new LabelBook(context.Folder);
         _choice = new LabelChoice(context.Recipe, context.Stage);
@@ -34,13 +37,14 @@ internal sealed class StageTeacher
         _labels = _book.Labels(_questions);
     }
 
-    /// <summary>What the user is told once the judge has been found wanting; null until then.</summary>
     public string? Warning { get; private set; }
 
     private StageRecipe Stage => _context.Stage;
 
-    /// <summary>The lesson of the step after <paramref name="progress"/>.</summary>
-    /// <param name="graders">Finds a grader by its name.</param>
+    private ProbeLearner? Learner => _context.Recipe.IsProbed(Stage) ? _judge.Learner : null;
+
+    public Task Begin(StageProgress progress) => Refit(progress.LabelsLearned);
+
     public async Task<Lesson> Teach(StageProgress progress, IReadOnlyList<TripletBatch> batches, Func<string, IGrader> graders,
         CancellationToken cancellation)
     {
@@ -56,17 +60,23 @@ internal sealed class StageTeacher
             _labels = _book.Labels(_questions);
         List<Labelled> earlier = [.. _labels.Take(progress.LabelsLearned)];
         List<Labelled> fresh = [.. _labels.Skip(earlier.Count).TakeWhile(labelled => labelled.Question.Step <= step)];
-        var trust = JudgeTrust.Of([.. earlier, .. fresh], progress.JudgeCheck?.Interval.Low > 0.5);
+        // The step's samples were graded by the probe as it was before these labels.
+        var trust = Learner is { } learner ? JudgeTrust.Of(learner.Probe)
+            : JudgeTrust.Of([.. earlier, .. fresh], progress.JudgeCheck?.Interval.Low > 0.5);
+        await Refit(earlier.Count + fresh.Count);
         var usesJudge = trust.IsTrusted && !_teacher.Alone;
         if (!trust.IsTrusted && !_teacher.Alone)
             Warning = $"stage {Stage.Name}: the labels do not show that the judge is better than chance. Until they do, only the "
                 + "teacher's labels are learned";
         var pairs = await Task.WhenAll(fresh.Select(PairsOf));
-        return new Lesson([.. pairs.SelectMany(own => own)], _teacher.Alone ? [] : GroupsOf([.. fresh, .. Replayed(earlier, step)]),
+        return new Lesson([.. pairs.SelectMany(own => own)],
+            _teacher.Alone || Learner is not null ? [] : GroupsOf([.. fresh, .. Replayed(earlier, step)]),
             usesJudge ? fresh.Where(l => l.Question.Step == step).Select(l => l.Question.Index).ToHashSet()
                 : [.. batches.Select(batch => batch.PromptIndex)],
-            earlier.Count + fresh.Count, FiguresOf(earlier.Count, fresh.Count, trust, usesJudge));
+            earlier.Count + fresh.Count, Lesson.FiguresOf(earlier.Count, fresh.Count, trust, usesJudge));
     }
+
+    private Task Refit(int labels) => Learner?.Learn([.. _labels.Take(labels).SelectMany(l => l.Pairs)]) ?? Task.CompletedTask;
 
     private IReadOnlyList<Turn> PromptOf(int step, int index) => _context.Data.PromptOf(Stage, step, index);
 
@@ -114,22 +124,5 @@ internal sealed class StageTeacher
         var templates = _context.Recipe.TemplatesOf(Stage).Select(JudgeTemplate.ByName).Where(template => template.Principle is null);
         return [.. labels.SelectMany(labelled => templates.Select(template => GradedGroup.Of(encoder, template, labelled.Question.Prompt,
             [.. labelled.Scored.Select(each => (each.Sample.Text, each.Score))]))).OfType<GradedGroup>()];
-    }
-
-    private static Dictionary<string, double> FiguresOf(int earlier, int fresh, JudgeTrust trust, bool usesJudge)
-    {
-        var figures = new Dictionary<string, double>
-        {
-            [Lesson.Labels] = earlier + fresh,
-            [Lesson.NewLabels] = fresh,
-            [Lesson.Trusted] = usesJudge ? 1 : 0,
-        };
-        if (trust.Accuracy is { } accuracy)
-        {
-            figures[Lesson.Accuracy] = accuracy.Mean;
-            figures[Lesson.AccuracyLow] = accuracy.Low;
-            figures[Lesson.AccuracyHigh] = accuracy.High;
-        }
-        return figures;
     }
 }

@@ -24,37 +24,36 @@ internal sealed class StageTraining : IAsyncDisposable
 {
     private readonly StageContext _context;
     private readonly IModelHost _host;
-    private readonly ChatJudges _chats;
     private readonly IPolicyTraining _training;
     private readonly StageBatches _batches;
     private readonly CheckpointStore _checkpoints;
     private readonly StageJournal _journal;
     private readonly HeldOutMeasures _measures;
     private readonly StageWatch _watch;
-    private readonly StageTeacher? _teacher;
+    private readonly IStageTeacher? _teacher;
     private TrainingSnapshot? _snapshot; // kept to reuse its arrays
     private (int Step, Task<StepMaterial>? Material) _ahead; // the next step's data
     private RestImprovement? _improvement;
     private HostTotals _totals;
     private long _stepEnded, _checkpointed;
 
-    private StageTraining(StageContext context, ChatJudges chats, IPolicyTraining training, CheckpointStore checkpoints,
-        StageProgress progress)
+    private StageTraining(StageContext context, StageJudge judge, PhaseMeter phase, IPolicyTraining training,
+        CheckpointStore checkpoints, StageProgress progress)
     {
         _context = context;
         _host = context.Host;
-        _chats = chats;
         _training = training;
         _checkpoints = checkpoints;
         _totals = _host.Status.Totals;
         _checkpointed = _stepEnded = _host.Time.GetTimestamp();
         Progress = progress;
-        Phase = new PhaseMeter(_host.Time);
+        Phase = phase;
+        Judge = judge;
         _batches = new StageBatches(Recipe, Stage, context.Data, _host.EncoderOf(Policy));
         _journal = new StageJournal(context, RunStep);
         _measures = new HeldOutMeasures(context, Phase);
         _watch = new StageWatch(Recipe, Stage, _journal.Earlier);
-        _teacher = Stage.Teacher is null ? null : new StageTeacher(context);
+        _teacher = Stage.Teacher is null ? null : IStageTeacher.Of(context, judge);
     }
 
     public Recipe Recipe => _context.Recipe;
@@ -65,8 +64,10 @@ internal sealed class StageTraining : IAsyncDisposable
     /// <summary>The model that the stage started from: the reference, and the judge where no other is named.</summary>
     public string InitialModel => _context.InitialModel;
 
-    /// <summary>The judge or reward model of the stage.</summary>
-    public required StageFeedback Feedback { get; init; }
+    public StageJudge Judge { get; }
+
+    /// <summary>What it does besides steps, or where a step stands that takes long.</summary>
+    public RunPhase? Activity => Phase.Current ?? HostFigures.LongStep(_context, _totals, _host.Time.GetElapsedTime(_stepEnded));
 
     /// <summary>The epoch under which the stage writes its checkpoints.</summary>
     public required long Epoch { get; init; }
@@ -105,7 +106,8 @@ internal sealed class StageTraining : IAsyncDisposable
         var checkpoints = new CheckpointStore(folder.Checkpoints, recipe.KeepCheckpoints);
         var epoch = checkpoints.TakeOver(epochFloor);
         var initial = await RunModels.EnsureLoaded(host, runId, recipe, folder, stage.From);
-        var feedback = await StageFeedback.Open(host, chats, runId, recipe, folder, stage);
+        var judge = JudgeCatalog.Of(recipe.JudgeOf(stage), runId, recipe, folder, policy: RunModels.IdOf(runId, stage.Name));
+        await JudgeCatalog.Open(judge, host, chats, recipe);
         var training = await host.OpenTrainingAsync(StageSpec.Of(runId, recipe, stage, initial), CancellationToken.None);
         try
         {
@@ -122,9 +124,9 @@ internal sealed class StageTraining : IAsyncDisposable
             }
             await TripletLog.ReopenAsync(folder);
             var context = new StageContext(recipe, stage, folder, data, host, training.Policy, initial);
-            return new StageTraining(context, chats, training, checkpoints, progress)
+            var phase = new PhaseMeter(host.Time);
+            return new StageTraining(context, new StageJudge(context, chats, phase, judge, runId), phase, training, checkpoints, progress)
             {
-                Feedback = feedback,
                 Epoch = epoch,
                 StartedFrom = startedFrom,
             };
@@ -137,22 +139,20 @@ internal sealed class StageTraining : IAsyncDisposable
     }
 
     /// <summary>
-    /// Measures a stage's judge or reward model before the first step. Checkpoints store the result, so a resumed stage does not measure
+    /// Prepares a stage's judge, and measures it before the first step. Checkpoints store the result, so a resumed stage does not measure
     /// again.
     /// </summary>
     /// <returns>A warning about the judge; null if it is sound.</returns>
     /// <exception cref="JudgeGateException">The judge is not sound, and the recipe's gate refuses it.</exception>
     public async Task<string?> CheckJudge()
     {
+        await Judge.Prepare();
         if (Progress is { Step: 0, JudgeCheck: null } && Stage.Spec.IsRollout)
-        {
-            var check = await JudgeGate.Measure(_host, _chats, Feedback, Recipe, Stage, _context.Data, Phase);
-            Progress = Progress with { JudgeCheck = check };
-            // The measuring counts toward no step.
-            _totals = _host.Status.Totals;
-            _stepEnded = _host.Time.GetTimestamp();
-        }
-        return JudgeGate.Verdict(Progress.JudgeCheck, Recipe, Stage);
+            Progress = await Judge.Check(Progress);
+        await (_teacher?.Begin(Progress) ?? Task.CompletedTask);
+        await Judge.LearnRelevance(Progress);
+        RestartClock();
+        return JudgeGate.Warning(Progress.JudgeCheck, Recipe, Stage);
     }
 
     /// <summary>The next step of a supervised or offline stage.</summary>
@@ -181,10 +181,19 @@ internal sealed class StageTraining : IAsyncDisposable
     public Task<Lesson>? Teach(IReadOnlyList<TripletBatch> batches, Func<string, IGrader> graders, CancellationToken cancellation) =>
         _teacher is null ? null : Task.Run(() => _teacher.Teach(Progress, batches, graders, cancellation), cancellation);
 
+    /// <summary>Whether a step must wait for a person's labels. Such a wait counts toward no step.</summary>
+    public bool AwaitsLabels(int step)
+    {
+        var waits = _teacher?.IsAwaited(step) == true;
+        if (waits)
+            RestartClock();
+        return waits;
+    }
+
     /// <summary>What a step has to learn from the triplets of its prompts.</summary>
     public TripletStep Prepare(IReadOnlyList<TripletBatch> batches, Lesson? lesson = null)
     {
-        var step = TripletStep.Of(Stage, batches, PolicyVersion, Progress.KlCoefficient, lesson);
+        var step = TripletStep.Of(Stage, batches, PolicyVersion, Progress.KlCoefficient, lesson, _watch.Distance);
         return step with { Objective = StepObjectives.AsSampled(step.Objective, Recipe, Stage, Progress.Step) };
     }
 
@@ -199,7 +208,7 @@ internal sealed class StageTraining : IAsyncDisposable
     public (long PolicyVersion, Task<IReadOnlyDictionary<string, double>> Step) BeginOnTriplets(TripletStep step, long duplicates)
     {
         var version = PolicyVersion;
-        var rate = StageSpec.RateAt(Recipe, Stage, Progress.Step + 1);
+        var rate = StageSpec.RateAt(Recipe, Stage, Progress.Step + 1) * (_watch.Distance?.RateFactor ?? 1);
         var (batches, fresh, stale, objective) = step;
         var gap = SamplerGap.Measure(_host, _training.Policy, version, step);
         var training = objective is null ? null : _training.StepAsync(objective, rate);
@@ -209,7 +218,7 @@ internal sealed class StageTraining : IAsyncDisposable
         {
             var figures = training is null ? [] : StepFigures.Of(await Named(training), rate);
             Add(figures, [.. RolloutFigures.Of(batches, fresh, version), .. RolloutFigures.AsTheOracleSees(fresh)]);
-            Add(figures, [.. step.Lesson?.Figures.ToList() ?? [], .. await gap]);
+            Add(figures, [.. step.Lesson?.Figures.ToList() ?? [], .. step.Figures, .. await gap]);
             Progress = Progress with { LabelsLearned = step.Lesson?.Learned ?? 0 };
             if (objective is PpoObjective ppo)
             {
@@ -252,12 +261,13 @@ internal sealed class StageTraining : IAsyncDisposable
         await Durable;
         if (_watch.SelectedStep is { } selected && selected < Progress.Step)
             await _training.RestoreAsync(_checkpoints.Read(_context.StepsBefore + selected));
-        return await new StageEnding(_context, _measures, _batches).Write(Progress, _watch.SelectedStep ?? Progress.Step);
+        return await new StageEnding(_context, _measures, _batches, Judge).Write(Progress, _watch.SelectedStep ?? Progress.Step);
     }
 
     public async ValueTask DisposeAsync()
     {
         await Durable.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await (_teacher?.Stop() ?? Task.CompletedTask);
         // Closing the logs fails on a full disk, and the model must still be freed.
         try
         {
@@ -296,6 +306,8 @@ internal sealed class StageTraining : IAsyncDisposable
             await BeginCheckpoint();
         return figures;
     }
+
+    private void RestartClock() => (_totals, _stepEnded) = (_host.Status.Totals, _host.Time.GetTimestamp());
 
     private bool IsMeasuredAfter(int step) =>
         step >= Steps ? Stage.Select == ModelSelection.HeldOut : Stage.MeasureEvery > 0 && step % Stage.MeasureEvery == 0;

@@ -21,9 +21,13 @@ internal sealed class StageWatch
         _stage = stage;
         _watchesJudge = JudgeAlarm.IsWatched(recipe, stage);
         _drift = recipe.StopsOnDrift(stage) ? new DriftWatch(stage) : null;
+        Distance = recipe.KlOf(stage) is { } target ? new KlControl(stage, target) : null;
         foreach (var step in earlier)
             Add(step);
     }
+
+    /// <summary>Null if the stage has no distance to keep.</summary>
+    public KlControl? Distance { get; }
 
     /// <summary>The first judge alarm; null if there is none.</summary>
     public JudgeAlarm? Alarm { get; private set; }
@@ -58,6 +62,7 @@ internal sealed class StageWatch
     public void Add(MetricsRow step)
     {
         _drift?.Add(step);
+        Distance?.Add(step);
         // A model that has drifted is not chosen, whatever else speaks for it.
         if (Drift is not null)
             return;

@@ -1,3 +1,4 @@
+using SelfJudge.Preferences.Probes;
 using SelfJudge.Preferences.Statistics;
 
 namespace SelfJudge.Runs.Teaching;
@@ -8,6 +9,10 @@ internal sealed record JudgeTrust(Estimate? Accuracy, int Prompts, bool IsTruste
 {
     // The judge changes, so old labels say little about it. Fewer than these cannot tell a good judge from chance.
     private const int Latest = 64, Fewest = 16;
+
+    /// <summary>A probe is measured on all its labels, each by a fit without it.</summary>
+    public static JudgeTrust Of(Probe probe) => probe.Preference is { } learned
+        ? new(learned.Interval(), learned.Pairs, learned.Interval().Low > 0.5) : new(null, 0, IsTrusted: false);
 
     /// <param name="hasPassedCheck">Whether the judge was better than chance on held-out pairs, which counts until labels can tell.</param>
     public static JudgeTrust Of(IEnumerable<Labelled> labels, bool hasPassedCheck)

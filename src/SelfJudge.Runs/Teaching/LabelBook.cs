@@ -11,11 +11,12 @@ namespace SelfJudge.Runs.Teaching;
 internal sealed record LabelQuestion(string Id, string Stage, int Step, int Index, bool IsRandom, IReadOnlyList<Turn> Prompt,
     int[] PromptIds, IReadOnlyList<AskedSample> Samples);
 
-/// <param name="Grade">What the judge gave it before it could learn the label.</param>
+/// <param name="Grade">What the judge gave it before it could learn the label; 0 if a person teaches a probe.</param>
 internal sealed record AskedSample(string Text, int[] Ids, double Grade);
 
 /// <summary>A teacher's verdict: a line of <c>labels.jsonl</c>.</summary>
-/// <param name="Scores">One for each sample. A person's pick is 1 against 0, and a skip has no scores.</param>
+/// <param name="Scores">One for each sample. A person's pick is 1 against 0, a skip has nulls, and an empty list takes the label
+/// back.</param>
 internal sealed record Label(string Id, IReadOnlyList<double?> Scores);
 
 /// <summary>A question with its label.</summary>
@@ -29,6 +30,11 @@ internal sealed record Labelled(LabelQuestion Question, IReadOnlyList<double?> S
     public IEnumerable<(AskedSample Better, AskedSample Worse)> Preferences =>
         from better in Scored from worse in Scored where better.Score > worse.Score select (better.Sample, worse.Sample);
 
+    public IEnumerable<PreferenceExample> Pairs =>
+        Preferences.Select(pair => new PreferenceExample(Question.Prompt, pair.Better.Text, pair.Worse.Text));
+
+    public bool IsSkipped => Scores.All(score => score is null);
+
     /// <summary>The share of those that the judge had in the same order; null if there are none.</summary>
     public double? JudgeAccuracy => Preferences.Average(pair => (double?)(1 + pair.Better.Grade.CompareTo(pair.Worse.Grade)) / 2);
 }
@@ -41,12 +47,17 @@ internal sealed class LabelBook(RunFolder folder)
 
     public List<LabelQuestion> Questions() => [.. _questions.Read().DistinctBy(question => question.Id)];
 
-    /// <summary>The labelled ones of some questions, in the order of labelling. Only a question's first label counts.</summary>
+    /// <summary>The labelled ones of some questions, in the order of labelling. The first label counts until it is taken back.</summary>
     public List<Labelled> Labels(IEnumerable<LabelQuestion> questions)
     {
         var byId = questions.ToDictionary(question => question.Id);
-        return [.. _labels.Read().Where(label => byId.GetValueOrDefault(label.Id)?.Samples.Count == label.Scores.Count)
-            .DistinctBy(label => label.Id).Select(label => new Labelled(byId[label.Id], label.Scores))];
+        var labels = new OrderedDictionary<string, Labelled>();
+        foreach (var (id, scores) in _labels.Read())
+            if (scores.Count == 0)
+                labels.Remove(id);
+            else if (byId.GetValueOrDefault(id)?.Samples.Count == scores.Count)
+                labels.TryAdd(id, new Labelled(byId[id], scores));
+        return [.. labels.Values];
     }
 
     /// <summary>Those of some questions that have no label yet.</summary>
@@ -54,10 +65,7 @@ internal sealed class LabelBook(RunFolder folder)
         [.. questions.ExceptBy(Labels(questions).Select(labelled => labelled.Question.Id), question => question.Id)];
 
     /// <summary>All labels as preference pairs.</summary>
-    public IEnumerable<PreferenceExample> Pairs() => from labelled in Labels(Questions())
-                                                     from pair in labelled.Preferences
-                                                     select new PreferenceExample(labelled.Question.Prompt, pair.Better.Text,
-                                                         pair.Worse.Text);
+    public IEnumerable<PreferenceExample> Pairs() => Labels(Questions()).SelectMany(labelled => labelled.Pairs);
 
     public void Add(LabelQuestion question) => _questions.Append(question, toDisk: true);
 

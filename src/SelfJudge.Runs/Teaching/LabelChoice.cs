@@ -18,8 +18,8 @@ internal sealed class LabelChoice(Recipe recipe, StageRecipe stage)
     /// <summary>How many questions are to have been asked by the end of a step.</summary>
     public int DueBy(int step)
     {
-        // A person's labels are learned a step later.
-        var steps = _teacher.IsPerson ? Math.Max(1, stage.Steps - 1) : stage.Steps;
+        // A person's labels are learned a step later. A probe gets all of them in the first half, so that the policy can follow it.
+        var steps = _teacher.IsPerson ? Math.Max(1, stage.Steps - 1) : recipe.IsProbed(stage) ? (stage.Steps + 1) / 2 : stage.Steps;
         var labels = _teacher.Labels - (IsTried(recipe, stage) ? 1 : 0);
         return (int)(((long)labels * Math.Min(step, steps) + steps - 1) / steps);
     }
@@ -32,7 +32,7 @@ internal sealed class LabelChoice(Recipe recipe, StageRecipe stage)
         var seed = Seeds.Derive(Seeds.Derive(recipe.Seed, $"{stage.Name}/teacher"), step);
         var taken = asked.Where(question => question.Step == step).Select(question => question.Index).ToHashSet();
         var left = CounterRandom.Permutation(batches.Count, seed).Select(i => batches[i]).Where(batch => !taken.Contains(batch.PromptIndex))
-            .Select(batch => (Batch: batch, Samples: SamplesOf(batch.Shown!, Seeds.Derive(seed, batch.PromptIndex))))
+            .Select(batch => (Batch: batch, Samples: SamplesOf(batch.Scored!, Seeds.Derive(seed, batch.PromptIndex))))
             .Where(prompt => prompt.Samples.Count > 1).ToList();
         var due = _teacher.IsPerson && step == stage.Steps ? 0 : DueBy(step);
         var chosen = new List<LabelQuestion>();
@@ -42,24 +42,18 @@ internal sealed class LabelChoice(Recipe recipe, StageRecipe stage)
             var (batch, samples) = isRandom ? left[0] : left.MinBy(prompt => Spread(prompt.Samples));
             left.RemoveAll(prompt => prompt.Batch.PromptIndex == batch.PromptIndex);
             chosen.Add(new LabelQuestion($"{stage.Name}/{step}/{batch.PromptIndex}", stage.Name, step, batch.PromptIndex, isRandom,
-                promptOf(batch.PromptIndex), batch.Shown!.PromptIds, samples));
+                promptOf(batch.PromptIndex), batch.Scored![0].PromptIds, samples));
         }
         return chosen;
     }
 
     private static double Spread(List<AskedSample> samples) => samples.Max(sample => sample.Grade) - samples.Min(sample => sample.Grade);
 
-    // The different samples in random order, of which a person gets two. Each of them has met another in some match, which has its grade.
-    private List<AskedSample> SamplesOf(ShownPrompt shown, ulong seed)
-    {
-        var grades = new Dictionary<string, double>();
-        foreach (var match in shown.Bracket!.Matches.Where(match => match.Verdict.Judgments.Count > 0))
-        {
-            grades[shown.Completions[match.First].JudgedText()] = match.Verdict.Judgments.Average(judgment => judgment.GradeFirst!.Value);
-            grades[shown.Completions[match.Second].JudgedText()] = match.Verdict.Judgments.Average(judgment => judgment.GradeSecond!.Value);
-        }
-        return [.. CounterRandom.Permutation(shown.Completions.Count, seed).Select(i => shown.Completions[i])
-            .DistinctBy(c => c.JudgedText()).Where(c => grades.ContainsKey(c.JudgedText())).Take(_teacher.IsPerson ? 2 : int.MaxValue)
-            .Select(c => new AskedSample(c.JudgedText(), c.Ids, grades[c.JudgedText()]))];
-    }
+    // The different samples in random order, of which a person gets two. Those that never left their thoughts have nothing to show.
+    private List<AskedSample> SamplesOf(List<ScoredCompletion> scored, ulong seed) =>
+    [
+        .. CounterRandom.Permutation(scored.Count, seed).Select(i => scored[i]).Where(sample => sample.Completion.Answer is not "")
+            .DistinctBy(sample => sample.Completion.JudgedText()).Take(_teacher.IsPerson ? 2 : int.MaxValue)
+            .Select(sample => new AskedSample(sample.Completion.JudgedText(), sample.Completion.Ids, sample.Grade)),
+    ];
 }

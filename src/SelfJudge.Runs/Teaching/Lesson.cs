@@ -12,4 +12,21 @@ internal sealed record Lesson(IReadOnlyList<PreferencePair> Pairs, IReadOnlyList
 {
     public const string Labels = "teacher/labels", NewLabels = "teacher/new_labels", Accuracy = "teacher/judge_accuracy",
         AccuracyLow = "teacher/judge_accuracy_low", AccuracyHigh = "teacher/judge_accuracy_high", Trusted = "teacher/judge_trusted";
+
+    public static Dictionary<string, double> FiguresOf(int earlier, int fresh, JudgeTrust trust, bool usesJudge)
+    {
+        var figures = new Dictionary<string, double>
+        {
+            [Labels] = earlier + fresh,
+            [NewLabels] = fresh,
+            [Trusted] = usesJudge ? 1 : 0,
+        };
+        if (trust.Accuracy is { } accuracy)
+        {
+            figures[Accuracy] = accuracy.Mean;
+            figures[AccuracyLow] = accuracy.Low;
+            figures[AccuracyHigh] = accuracy.High;
+        }
+        return figures;
+    }
 }

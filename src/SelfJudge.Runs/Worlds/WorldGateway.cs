@@ -23,6 +23,10 @@ internal static class WorldGateway
         withRows && data.WorldPairs == 0 ? new FileTrainingData(data, seed, revision, withRows)
             : RecipeData.Load(data, seed, split, revision);
 
+    /// <summary>The data of the world whose words a tokenizer has; null if it is no world's.</summary>
+    public static TrainingData? DataOf(TextTokenizer tokenizer) =>
+        WorldTokenizer.WorldOf(tokenizer) is { } world ? RecipeData.Load(new DataRecipe { WorldPairs = 1, World = world.Name }, 1) : null;
+
     /// <summary>The oracle's score of answers to a prompt; null if the prompt belongs to no world.</summary>
     public static Func<string, double>? ScorerOf(string prompt) =>
         WorldPrompts.Find(prompt) is { } known ? answer => known.Score(answer).Mean : null;

@@ -35,6 +35,7 @@ public sealed class RecipeValuesTests
             "model.init.hidden_size", "model.init.intermediate_size",
         "model.init.layers", "model.init.heads", "model.init.key_value_heads", "model.init.max_positions", "model.init.initializer_range",
             "keep_checkpoints", "checkpoint_minutes", "revision", "seed", "rollout.shards",
+        "judge.probe.likelihood", "judge.probe.pairs", "judge.probe.relevance", "stages.S.kl",
         "judge.held_out_pairs", "judge.gate_pairs", "judge.gate_swap_consistency", "sampling.temperature", "sampling.top_p",
             "sampling.top_k", "sampling.max_new_tokens", "evaluation.prompts", "evaluation.rejection_samples",
         "stages.S.steps", "stages.S.epochs", "stages.S.learning_rate", "stages.S.warmup", "stages.S.prompts", "stages.S.samples",

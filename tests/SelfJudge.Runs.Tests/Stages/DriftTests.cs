@@ -22,6 +22,19 @@ public sealed class DriftTests
         Assert.Contains("goes back to the model of step 6", watch.Warning!, StringComparison.Ordinal);
     }
 
+    // Means over 100 answers of SmolLM2-135M: before training, after hard labels had ruined it, and after a bounded update.
+    [Theory]
+    [InlineData(DriftWatch.Relevance, 2.91, 1.92, true)]
+    [InlineData(DriftWatch.Relevance, 2.91, 2.74, false)]
+    [InlineData(DriftWatch.Alike, 0.04, 0.75, true)]
+    [InlineData(DriftWatch.Alike, 0.04, 0.04, false)]
+    public void Answers_that_stop_depending_on_their_prompts_drift(string metric, double first, double later, bool drifts)
+    {
+        var watch = Watch(4, Enumerable.Range(1, 10).Select(step => Row(step, Length, 0))
+            .Select(row => row with { Values = row.Values.Append(new(metric, row.StageStep <= 6 ? first : later)).ToDictionary() }));
+        Assert.Equal(drifts ? (metric, 6) : (null, null), (watch.Drift?.Sign.Metric, watch.SelectedStep));
+    }
+
     [Fact]
     public void Samples_that_stay_as_they_were_keep_the_newest_checkpoint_and_select_none()
     {

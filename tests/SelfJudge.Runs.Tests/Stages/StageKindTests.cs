@@ -84,7 +84,7 @@ public sealed partial class StageKindTests : IDisposable
     public async Task A_stage_on_preferences_refuses_stale_ones_where_it_is_on_policy(StageMethod method, bool isOnPolicy)
     {
         await using var training = await Open(Stage(method, steps: 2));
-        Assert.Equal(method == StageMethod.Rso ? FeedbackKind.RejectionSampling : FeedbackKind.Tournament, training.Feedback.Kind);
+        Assert.Equal(method == StageMethod.Rso ? FeedbackKind.RejectionSampling : FeedbackKind.Tournament, training.Judge.Kind);
         var first = await Play(training, 1);
         var (version, step) = training.BeginOnTriplets(training.Prepare(first), duplicates: 1);
         Assert.Equal(1, version);
@@ -128,7 +128,7 @@ public sealed partial class StageKindTests : IDisposable
     public async Task Raft_learns_one_sample_of_each_prompt_and_logs_all()
     {
         await using var training = await Open(Stage(StageMethod.Raft, steps: 1));
-        Assert.Equal(FeedbackKind.JudgeLikelihood, training.Feedback.Kind); // no reward model is named
+        Assert.Equal(FeedbackKind.JudgeLikelihood, training.Judge.Kind); // no reward model is named
         var batches = await Play(training, 1);
         var (version, step) = training.BeginOnTriplets(training.Prepare(batches), 0);
         Assert.Equal(1, version);
@@ -158,7 +158,7 @@ public sealed partial class StageKindTests : IDisposable
     public async Task Grpo_learns_and_logs_every_sample_and_refuses_what_is_stale()
     {
         await using var training = await Open(Stage(StageMethod.Grpo, steps: 2));
-        Assert.Equal(FeedbackKind.WinShare, training.Feedback.Kind);
+        Assert.Equal(FeedbackKind.WinShare, training.Judge.Kind);
         var batches = await Play(training, 1);
         var figures = await training.BeginOnTriplets(training.Prepare(batches), 0).Step;
         Assert.Equal(1, figures["reward_std"], 12); // of 0, 1 and 2

@@ -1,3 +1,4 @@
+using SelfJudge.Answering.Models;
 using SelfJudge.Preferences.Recipes;
 
 namespace SelfJudge.Hosting;
@@ -17,6 +18,9 @@ public sealed record ServedModel(string Name, string Model)
 
     /// <summary>The name or file of a judge template; null is the run's own, or hh-helpful for a model folder.</summary>
     public string? JudgeTemplate { get; init; }
+
+    /// <summary>The form of its judge, and the settings of a probe.</summary>
+    public JudgeChoice Judge { get; init; } = new();
 
     /// <summary>Whether its <c>generation_config.json</c> gives the sampling settings that a request leaves out.</summary>
     public bool UsesGenerationConfig { get; init; }

@@ -114,6 +114,7 @@ internal sealed class ServedModels : IDisposable
     {
         var model = NamedModel.Resolve(served.Model, served.Template, served.JudgeTemplate, served.Adapter, null).Uncut()
             .GradedBy(served.Graders);
+        model = served.Judge.AppliedTo(model, isNeeded: served.Samples > 1);
         return served.UsesGenerationConfig ? GenerationConfig.AppliedTo(model) : model;
     }
 

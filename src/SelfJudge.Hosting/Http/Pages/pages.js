@@ -29,6 +29,7 @@ function follow() {
   if (!live?.checked || document.hidden) return;
   const own = (events = new EventSource(location.href));
   own.onerror = () => {
+    if (document.querySelector("[data-final]")) return own.close();
     tell("The connection is lost, so this is an earlier state. If the program has ended, 'selfjudge ui' shows its runs.");
     // A browser tries again by itself, unless the server answered with an error.
     if (own.readyState === EventSource.CLOSED) setTimeout(() => own === events && follow(), 3000);

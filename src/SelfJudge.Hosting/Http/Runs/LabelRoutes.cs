@@ -28,6 +28,8 @@ internal static class LabelRoutes
             throw new UnauthorizedAccessException($"{caller.Name} has no run {run} under way; who may administer labels those of others");
         double?[] scores = pick switch
         {
+            "undo" when found is { Recipe.ProbeReader: not null, Result: null } => [],
+            "undo" => throw new InvalidDataException("a label can be taken back only from the probe of a run that is not completed"),
             "left" => [1, 0],
             "right" => [0, 1],
             "tie" => [0.5, 0.5],
@@ -37,8 +39,9 @@ internal static class LabelRoutes
         var book = new LabelBook(found.Folder);
         var asked = QuestionsOf(found, book).Find(known => known.Id == question)
             ?? throw new KeyNotFoundException($"run {run} has not asked a person the question {question}");
-        if (book.Open([asked]).Count == 0)
-            return Results.Text("this pair has a label already\n", statusCode: StatusCodes.Status409Conflict);
+        var isOpen = book.Open([asked]).Count > 0;
+        if (isOpen == (scores.Length == 0))
+            return Results.Text($"this pair has {(isOpen ? "no label" : "a label already")}\n", statusCode: StatusCodes.Status409Conflict);
         book.Add(new Label(asked.Id, scores));
         return Results.NoContent();
     }

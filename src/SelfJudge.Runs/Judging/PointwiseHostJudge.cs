@@ -7,7 +7,7 @@ using SelfJudge.Preferences.Templates;
 namespace SelfJudge.Runs.Judging;
 
 /// <summary>A model on a model host as a pointwise judge. It reads each completion once, whatever the number of templates.</summary>
-internal sealed class HostGrader(IModelHost host, string model, IReadOnlyList<JudgeTemplate> templates) : PointwiseJudge
+internal sealed class PointwiseHostJudge(IModelHost host, string model, IReadOnlyList<JudgeTemplate> templates) : PointwiseJudge
 {
     private PromptEncoder Encoder => field ??= host.EncoderOf(model);
 

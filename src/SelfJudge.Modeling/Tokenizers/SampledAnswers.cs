@@ -1,8 +1,7 @@
 using System.Text;
-using SelfJudge.Modeling.Tokenizers;
 using SelfJudge.Preferences.Templates;
 
-namespace SelfJudge.Grains.Replicas;
+namespace SelfJudge.Modeling.Tokenizers;
 
 /// <summary>Finds what the samples of one dialogue say after their thoughts.</summary>
 internal sealed class SampledAnswers

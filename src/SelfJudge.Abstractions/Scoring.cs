@@ -1,0 +1,54 @@
+using SelfJudge.Preferences.Probes;
+
+namespace SelfJudge.Abstractions;
+
+/// <summary>What gives each of a prompt's completions a score. Graders are known by their judge's name.</summary>
+internal enum Scorer { None, RewardModel, Grades }
+
+/// <summary>How a prompt's completions are scored and watched.</summary>
+[GenerateSerializer, Immutable, Alias("sj.Scoring")]
+internal sealed record Scoring([property: Id(0)] Scorer Scorer)
+{
+    /// <summary>The probe that grades them, of which the judge's model is the reader. It travels with each request, as it learns.</summary>
+    [Id(1)]
+    public Probe? Probe { get; init; }
+
+    /// <summary>A probe on the reference that only measures relevance, beside a judge of another kind.</summary>
+    [Id(2)]
+    public Probe? Guard { get; init; }
+
+    /// <summary>Whether the reference judges in the place of the stage's probe, because it was the better judge.</summary>
+    [Id(3)]
+    public bool IsByReference { get; init; }
+
+    [Id(4)]
+    public bool MeasuresKl { get; init; }
+
+    /// <summary>Whether the signs of drift that revision 4 added are reported.</summary>
+    [Id(5)]
+    public bool WatchesRelevance { get; init; }
+
+    /// <summary>Whether the trainer needs every completion with its score, for a teacher or a distance.</summary>
+    [Id(6)]
+    public bool SendsScores { get; init; }
+
+    /// <summary>The id of the reference on the policy's host.</summary>
+    [Id(7)]
+    public string Reference { get; init; } = "";
+}
+
+/// <summary>A completion with its judge's grade, and the score that decides its matches, which includes any prior.</summary>
+[GenerateSerializer, Immutable, Alias("sj.ScoredCompletion")]
+internal sealed record ScoredCompletion([property: Id(0)] int[] PromptIds, [property: Id(1)] Completion Completion,
+    [property: Id(2)] double Grade, [property: Id(3)] double Score);
+
+[GenerateSerializer, Immutable, Alias("sj.Probe")]
+internal record struct ProbeSurrogate([property: Id(0)] string Json);
+
+[RegisterConverter]
+internal sealed class ProbeConverter : IConverter<Probe, ProbeSurrogate>
+{
+    public Probe ConvertFromSurrogate(in ProbeSurrogate surrogate) => Probe.FromJson(surrogate.Json);
+
+    public ProbeSurrogate ConvertToSurrogate(in Probe value) => new(value.ToJson());
+}

@@ -1,0 +1,109 @@
+using SelfJudge.Abstractions;
+using SelfJudge.Modeling.Checkpoints;
+using SelfJudge.Preferences.Data;
+using SelfJudge.Preferences.Methods;
+using SelfJudge.Preferences.Probes;
+using SelfJudge.Preferences.Randomness;
+using SelfJudge.Preferences.Recipes;
+using SelfJudge.Preferences.Templates;
+using SelfJudge.Runs.Judging;
+using SelfJudge.Runs.Logs;
+using SelfJudge.Runs.Models;
+
+namespace SelfJudge.Runs.Stages;
+
+/// <summary>A stage's judge of any kind: how prompts ask it, what it learns before the first step, and what it leaves beside the model.
+/// </summary>
+internal sealed class StageJudge(StageContext context, ChatJudges judges, PhaseMeter phase, JudgeSource source, string runId)
+{
+    private Probe? _guard;
+
+    /// <summary>Its id in requests.</summary>
+    public string Model => source.Id;
+
+    /// <summary>Null if the run has no probe, and before <see cref="Prepare"/>.</summary>
+    public ProbeLearner? Learner { get; private set; }
+
+    public FeedbackKind Kind => Stage.Spec.Feedback switch
+    {
+        SampleFeedback.Reward => IsRewardModel ? FeedbackKind.RewardModel : FeedbackKind.JudgeLikelihood,
+        SampleFeedback.Acceptance => FeedbackKind.RejectionSampling,
+        SampleFeedback.WinShare => FeedbackKind.WinShare,
+        _ => FeedbackKind.Tournament,
+    };
+
+    private Recipe Recipe => context.Recipe;
+    private StageRecipe Stage => context.Stage;
+    private bool IsProbe => Recipe.IsProbed(Stage);
+    private bool IsRewardModel => source.IsModel && !IsProbe && context.Host.DescriptionOf(Model).HasScalarHead;
+
+    // As a source of rewards, a pointwise model judges against a blank response.
+    private bool Grades => IsProbe || Stage.Kl is not null
+        || source.IsModel && !Stage.Spec.IsRewarded && Recipe.FormOf(Stage) == JudgeForm.Pointwise;
+
+    /// <summary>How the next step's prompts are to ask.</summary>
+    public Scoring ScoringAt(StageProgress progress) => new(IsRewardModel ? Scorer.RewardModel : Grades ? Scorer.Grades : Scorer.None)
+    {
+        Probe = IsProbe && !progress.IsJudgedByReference ? Learner!.Probe : null,
+        Guard = _guard,
+        IsByReference = progress.IsJudgedByReference,
+        MeasuresKl = Recipe.KlOf(Stage) is not null,
+        WatchesRelevance = Recipe.WatchesRelevance(Stage),
+        SendsScores = Recipe.KlOf(Stage) is not null || Stage.Teacher is not null,
+    };
+
+    /// <summary>Fits the run's probe to the data, unless an earlier stage has.</summary>
+    public async Task Prepare()
+    {
+        if (Recipe.ProbeReader is not { } named)
+            return;
+        var reader = await JudgeCatalog.Open(JudgeCatalog.Of(named, runId, Recipe, context.Folder), context.Host, judges, Recipe);
+        Learner = await Task.Run(() => new ProbeLearner(new ProbeReader(context.Host, reader), Recipe, context.Folder, phase));
+        if (Learner.Restore() && Stage.Teacher is null)
+            return;
+        await Learner.ReadData(await Task.Run(PairsOfProbe));
+        await Learner.Learn([]);
+    }
+
+    /// <summary>Measures the judge. A model that was taught to judge takes the probe's place if it is right more often.</summary>
+    public async Task<StageProgress> Check(StageProgress progress)
+    {
+        var gate = new JudgeGate(context, judges, phase);
+        if (!IsProbe)
+            return progress with { JudgeCheck = await gate.Measure(Model, IsRewardModel) };
+        var hasRival = Recipe.IsTaught(Stage) && Stage is { Teacher: null, Judge: null, Reward: null };
+        var probe = await gate.Measure(Learner!, mayUseLabels: !hasRival);
+        return hasRival && await gate.Measure(context.InitialModel, isRewardModel: false) is { } taught && taught.Accuracy > probe?.Accuracy
+            ? progress with { JudgeCheck = taught, IsJudgedByReference = true } : progress with { JudgeCheck = probe };
+    }
+
+    /// <summary>Fits the heads that need no labels: the probe's, and one that watches for drift beside any other judge.</summary>
+    public async Task LearnRelevance(StageProgress progress)
+    {
+        await (Learner?.LearnRelevance() ?? Task.CompletedTask);
+        if (!Recipe.WatchesRelevance(Stage) || IsProbe && !progress.IsJudgedByReference)
+            return;
+        var bare = new ProbeReader(context.Host, RunModels.Chain(runId, Recipe, context.Folder, Stage.From)[0].Id);
+        _guard = new Probe { Relevance = await ProbeLearner.RelevanceOf(bare, phase), LikelihoodWeight = 0 };
+    }
+
+    /// <summary>Writes how the stage's model is to be judged into its folder.</summary>
+    public void Save(string folder, StageProgress progress)
+    {
+        var isProbed = Learner is not null && !progress.IsJudgedByReference && !Stage.Spec.TeachesJudging;
+        if (isProbed)
+            ProbeFile.Write(folder, Learner!.Probe);
+        if (!isProbed || Recipe.IsTaught(Stage))
+            JudgeCard.Write(folder, Recipe.TemplatesOf(Stage));
+    }
+
+    // A control must have had every label that the judge had, so the probe takes its pairs in the control's order.
+    private IReadOnlyList<PreferenceExample> PairsOfProbe()
+    {
+        var most = Recipe.Judge.Probe.Pairs;
+        if (Recipe.Stages.FirstOrDefault(stage => stage.Name == Recipe.Control) is not { Spec.Data: StepData.Pairs } control)
+            return HeldOutSample.Of(context.Data.Pairs, most, Seeds.Derive(Recipe.Seed, "probe"));
+        var batches = new StageBatches(Recipe, control, context.Data, context.Host.EncoderOf(context.Policy));
+        return [.. Enumerable.Range(0, control.Steps).SelectMany(batches.OfflineExamples).Take(Math.Min(most, batches.PairsOfEpoch))];
+    }
+}
