@@ -20,7 +20,7 @@ evaluation: {baseline: start, prompts: 4}
 
 let run;
 async function start(...words) {
-  run = spawn(process.env.SELFJUDGE, [...words, "--port", "0"], { stdio: ["ignore", "pipe", "inherit"] });
+  run = spawn(process.env.SELFJUDGE, words, { stdio: ["ignore", "pipe", "inherit"] });
   let said = "";
   const address = await new Promise((resolve, reject) => {
     run.stdout.on("data", text => (said += text).match(/http\S+\/label\S*(?=\s)/)?.forEach(resolve));
@@ -38,7 +38,7 @@ async function pick(key, counted) {
 }
 
 try {
-  await start("train", "probed.yaml", "--teacher", "me", "--labels", `${labels}`, "--out", "probed");
+  await start("train", "probed.yaml", "--teacher", "me", "--labels", `${labels}`, "--out", "probed", "--port", "0");
   await pick("s", 0);
   let last;
   for (let done = 1; done <= 7; done++) last = await pick("ArrowLeft", done);
