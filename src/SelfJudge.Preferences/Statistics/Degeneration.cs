@@ -21,8 +21,9 @@ public static partial class Degeneration
     /// <summary>Whether more than a fifth of an answer's runs of four words have occurred in it before.</summary>
     public static bool Loops(string answer) => Repetition.Of(answer, LoopRun) > MostRepetition;
 
-    /// <summary>An answer's first word; empty if it has fewer than three, as a plain yes or no has.</summary>
-    internal static string Opening(string answer) => Words(answer) is [var first, _, _, ..] ? first : "";
+    /// <summary>An answer's first word that is no article; empty if it has fewer than three, as a plain yes or no has.</summary>
+    internal static string Opening(string answer) =>
+        Words(answer) is not [var first, var second, _, ..] ? "" : first is "a" or "an" or "the" ? second : first;
 
     /// <summary>How often two answers to different prompts have the same opening.</summary>
     /// <param name="openings">Those of each prompt's answers.</param>
