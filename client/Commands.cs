@@ -1,6 +1,5 @@
 using System.CommandLine;
 using System.CommandLine.Help;
-using System.CommandLine.Invocation;
 using SelfJudge.Client.Align;
 using SelfJudge.Client.Answer;
 using SelfJudge.Client.Cluster;
@@ -49,7 +48,7 @@ internal static class Commands
             root.Add(command);
         root.Add(ReferenceCommand.Create(root));
         var help = root.Options.OfType<HelpOption>().Single();
-        help.Action = new GroupedHelp(groups, (SynchronousCommandLineAction)help.Action!);
+        help.Action = new GroupedHelp(groups);
         return root;
     }
 }

@@ -22,6 +22,7 @@ return await CommandLineProgram.Run(root, args, e => e switch
 {
     UserError or ChatEndpointException or GraderException or RecipeException or DataException or IOException
         or InvalidDataException or UnauthorizedAccessException or ReplyChangedException or DeviceFailedException => e.Message,
-    OrleansException or TimeoutException and not RegexMatchTimeoutException => $"the cluster no longer answers: {e.Message}",
+    OrleansException or TimeoutException and not RegexMatchTimeoutException =>
+        $"the cluster no longer answers: {e.Message.Replace(" See InnerException", "", StringComparison.Ordinal)}",
     _ => null,
 });

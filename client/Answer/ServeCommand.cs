@@ -74,7 +74,7 @@ internal sealed class ServeCommand
         var (listen, key) = Access(parse);
         var origins = (parse.GetValue(_origins) ?? []).Select(OriginOf).ToArray();
         var cluster = _cluster.Resolve(parse);
-        var graders = _graders.Resolve(parse, cluster);
+        var graders = _graders.ResolveForRequests(parse, cluster);
         var device = GraderOption.Register(_device.Resolve(parse, cluster), graders);
         using var models = new ServedModels(Served(parse, graders));
         await using var session = await Session.Open(cluster, device with { GathersBatches = false },

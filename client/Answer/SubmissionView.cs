@@ -1,73 +1,81 @@
 using System.Diagnostics;
+using SelfJudge.Answering;
 using SelfJudge.Answering.Answers;
 using SelfJudge.Client.Sessions;
 using SelfJudge.Client.Train;
-using SelfJudge.Preferences.Judging;
 
 namespace SelfJudge.Client.Answer;
 
 /// <summary>Has a console's batch answered, says how far it is, and sums it up.</summary>
-internal static class SubmissionView
+/// <param name="file">Null if the answers are printed. Everything else then goes to standard error.</param>
+internal sealed class SubmissionView(Submission submission, string? file, string model)
 {
     private static readonly TimeSpan LinePeriod = TimeSpan.FromSeconds(5);
 
+    private readonly AnswerTally _tally = new();
+    private readonly int _count = submission.Rows.Count;
+    private int _done;
+    private bool _hasWarned;
+
+    /// <summary>A number and its noun, without the separators that would trouble a script.</summary>
+    public static string Counted(int count, string noun) => $"{count} {noun}{(count == 1 ? "" : "s")}";
+
     /// <summary>Returns the exit code.</summary>
     /// <param name="open">Is called only where something is left to answer.</param>
-    public static async Task<int> Run(Submission submission, int count, string file, string model, Func<Task<Session>> open,
-        CancellationToken cancellation)
+    public async Task<int> Run(Func<Task<Session>> open, CancellationToken cancellation)
     {
-        var before = submission.StreamDone().Count();
-        var done = before;
-        if (before > 0)
-            Console.WriteLine($"{file} holds {before} of {count} results already");
-        if (before < count)
+        _done = submission.CountDone();
+        if (_done > 0)
+            Say($"{file} holds {_done} of {_count} results already");
+        foreach (var result in submission.Answers.Form == AnswerForm.Full ? submission.StreamDone() : [])
+            _tally.Add(result);
+        try
         {
-            await using var session = await open();
-            var dashboard = session.Dashboard is null ? "" : $"; dashboard {session.Dashboard}";
-            Console.WriteLine($"{count - before} prompts to {model}{dashboard}");
-            var clock = Stopwatch.StartNew();
-            var said = TimeSpan.Zero;
-            try
-            {
-                await submission.Run(session.Grains, before, _ =>
-                {
-                    done++;
-                    if (clock.Elapsed - said < LinePeriod)
-                        return;
-                    said = clock.Elapsed;
-                    Console.WriteLine($"{clock.Elapsed.TotalSeconds,6:0} s  {done}/{count} prompts  "
-                        + $"{(done - before) / clock.Elapsed.TotalSeconds:0.0} prompts/s  "
-                        + $"{clock.Elapsed.TotalSeconds * (count - done) / (done - before):0} s left");
-                }, cancellation);
-            }
-            catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
-            {
-                Console.WriteLine($"stopped: {done} of {count} results are in {file}; run the same command to continue");
-                return RunExecutor.Cancelled;
-            }
-            Console.WriteLine($"{count - before} prompts in {clock.Elapsed.TotalSeconds:0.0} s");
+            if (_done < _count)
+                await AnswerRest(open, cancellation);
         }
-        SumUp(submission, count, file);
+        catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
+        {
+            Say($"stopped: {_done} of {_count} results {(file is null ? "are done" : $"are in {file}; run the same command to continue")}");
+            return RunExecutor.Cancelled;
+        }
+
+        Say($"{Counted(_count, "answer")} by tournament{(file is null ? "" : $" in {file}")}"
+            + (_tally.Prompts > 0 && _tally.Prompts < _count ? $"; the figures are of the last {_tally.Prompts}" : ""));
+        foreach (var line in _tally.Prompts > 0 ? _tally.Lines() : [])
+            Say(line);
+        Warn();
         return RunExecutor.Succeeded;
     }
 
-    // From the file, a line at a time: it may be larger than memory.
-    private static void SumUp(Submission submission, int count, string file)
+    private async Task AnswerRest(Func<Task<Session>> open, CancellationToken cancellation)
     {
-        double winners = 0, all = 0;
-        var matches = 0L;
-        foreach (var result in submission.StreamDone())
+        var before = _done;
+        await using var session = await open();
+        Say($"{Counted(_count - before, "prompt")} to {model}{(session.Dashboard is null ? "" : $"; dashboard {session.Dashboard}")}");
+        var clock = Stopwatch.StartNew();
+        var said = TimeSpan.Zero;
+        await submission.Run(session.Grains, before, result =>
         {
-            winners += result.Completions[result.Winner].Tokens;
-            all += result.Completions.Average(c => c.Tokens);
-            matches += result.Matches.Count;
-        }
-        var health = JudgeHealth.Of(submission.StreamDone().SelectMany(result => result.Matches.Select(m => m.Verdict)));
-        Console.WriteLine($"{count} answers by tournament in {file}");
-        Console.WriteLine($"mean length: {winners / count:0.0} tokens of winners, {all / count:0.0} of all completions");
-        Console.WriteLine($"judge: {health.Judged} matches judged, {matches - health.Judged} between identical completions"
-            + (health.Judged == 0 ? ""
-            : $"; swap consistency {health.SwapConsistency:0.000}, position bias {health.PositionBias:+0.000;-0.000;0.000}, ties "
-            + $"{health.TieRate:0.000}, mass on A and B {health.JudgeMass:0.000}"));
+            _done++;
+            _tally.Add(result);
+            Warn();
+            if (clock.Elapsed - said < LinePeriod)
+                return;
+            said = clock.Elapsed;
+            var rate = (_done - before) / said.TotalSeconds;
+            Say($"{said.TotalSeconds,6:0} s  {_done}/{_count} prompts  {rate:0.0} prompts/s  {(_count - _done) / rate:0} s left");
+        }, cancellation);
+        Say($"{Counted(_count - before, "prompt")} in {clock.Elapsed.TotalSeconds:0.0} s");
     }
+
+    private void Warn()
+    {
+        if (_hasWarned || _tally.Warning() is not { } warning)
+            return;
+        _hasWarned = true;
+        Notes.Say($"warning: {warning}");
+    }
+
+    private void Say(string line) => (file is null ? Console.Error : Console.Out).WriteLine(line);
 }

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Text.Json;
 using SelfJudge.Answering;
 using SelfJudge.Answering.Answers;
 using SelfJudge.Answering.Models;
@@ -10,28 +9,28 @@ using SelfJudge.Client.SharedOptions;
 using SelfJudge.Client.Train;
 using SelfJudge.CommandLine;
 using SelfJudge.Hosting;
-using SelfJudge.Preferences.Data;
 using SelfJudge.Preferences.Recipes;
-using SelfJudge.Preferences.Templates;
 
 namespace SelfJudge.Client.Answer;
 
 /// <summary>A batch of prompts: each is sampled N times and answered by the winner of its tournament (section 3.3).</summary>
 internal sealed class SubmitCommand
 {
-    private const int CutsNamed = 5, CheckedAtOnce = 10_000;
-
     private readonly Argument<string> _prompts = new("prompts")
     {
-        Description =
-            "A JSON Lines file. Each row has a \"prompt\": a string, or a list of {role, content}. An \"id\" is copied to the result.",
+        Description = "JSON Lines, JSON, CSV or Parquet with a column \"prompt\" or \"messages\", or a .txt file with a prompt in each "
+            + "line. - reads standard input. An \"id\" is copied to the result.",
     };
+
+    private readonly Option<ColumnPaths?> _columns = CommonOptions.Columns();
+    private readonly Option<bool> _short = CommonOptions.Short();
     private readonly Option<int> _samples = CommonOptions.Samples("Completions per prompt.", 16);
     private readonly Option<string?> _model =
         new("--model") { Description = "A run, a model folder or an adapter folder. The default is the newest completed run." };
     private readonly Option<string?> _output = new("--out")
     {
-        Description = "The results file, with one JSON line per prompt. An unfinished file is continued. It is required without --detach.",
+        Description = "The results file, with one JSON line per prompt, or a table if it ends with .csv. - prints the results. An "
+            + "unfinished file is continued. It is required without --detach.",
     };
     private readonly Option<bool> _detach = new("--detach")
     {
@@ -56,7 +55,8 @@ internal sealed class SubmitCommand
         var own = new SubmitCommand();
         var command = new Command("submit", "Answer a batch of prompts, each by a tournament among the model's own completions.")
         {
-            own._prompts, own._samples, own._model, own._output, own._detach, own._template, own._judgeTemplate, own._graders.Option,
+            own._prompts, own._columns, own._samples, own._model, own._output, own._short, own._detach, own._template,
+            own._judgeTemplate, own._graders.Option,
         };
         own._probe.AddTo(command);
         own._cluster.AddTo(command);
@@ -69,6 +69,7 @@ internal sealed class SubmitCommand
         {
             (false, null) => throw new UserError("Option '--out' is required."),
             (false, { } output) => own.Answer(parse, output, cancellation),
+            (true, null) when parse.GetValue(own._short) => throw new UserError("with --detach, give --short to 'results'"),
             (true, null) => own.HandOver(parse, cancellation),
             _ => throw new UserError("--detach and --out contradict each other: 'results ID --out FILE' fetches the answers later"),
         });
@@ -78,22 +79,23 @@ internal sealed class SubmitCommand
     private async Task<int> Answer(ParseResult parse, string output, CancellationToken cancellation)
     {
         var cluster = _cluster.Resolve(parse);
-        var graders = _graders.Resolve(parse, cluster);
+        var graders = _graders.ResolveForRequests(parse, cluster);
         var device = GraderOption.Register(_device.Resolve(parse, cluster), graders);
-        var file = OutputFile.Check(output, parse.GetValue(_prompts));
-        var report = new DataReport();
-        var rows = Read(parse, report).ToList();
-        Say(report);
-        var prompts = rows.Select(r => r.Prompt).ToList();
-        var model = ModelOf(parse, graders);
-        Check(model, prompts);
-        var submission = new Submission(prompts, model, model.Sampling, parse.GetValue(_samples), parse.GetValue(_sampling.Seed),
-            model.Prior, file)
+        var file = OutputFile.CheckUnlessPrinted(output, parse.GetValue(_prompts));
+        using var prompts = await PromptFile.Open(parse.GetValue(_prompts)!, parse.GetValue(_columns), cancellation);
+        var resolved = new Lazy<SubmittedModel>(() => ModelOf(parse, graders));
+        prompts.Check(() => resolved.Value);
+        var model = resolved.Value;
+        var rows = prompts.Read(model).ToList();
+        var submission = new Submission(rows.ConvertAll(row => row.ToTurns()), model, model.Sampling, parse.GetValue(_samples),
+            parse.GetValue(_sampling.Seed), model.Prior, file ?? output)
         {
-            Ids = [.. rows.Select(r => r.Id)],
+            Rows = rows,
+            Answers = await AnswerFile.Of(file, AnswerFile.FormOf(file, parse.GetValue(_short)), rows.ToAsyncEnumerable()),
+            Stream = file is null ? Terminal.Data : null,
         };
-        return await SubmissionView.Run(submission, prompts.Count, file, model.Name,
-            () => Session.Open(cluster, device, parse.GetValue(CommandLineProgram.Verbose)), cancellation);
+        return await new SubmissionView(submission, file, model.Name)
+            .Run(() => Session.Open(cluster, device, parse.GetValue(CommandLineProgram.Verbose)), cancellation);
     }
 
     // The file is read twice, to check it and to send it, so that it need not fit into memory.
@@ -101,40 +103,20 @@ internal sealed class SubmitCommand
     {
         var cluster = _cluster.OrLocal(parse);
         _ = _device.Resolve(parse, cluster);
-        var path = parse.GetValue(_prompts)!;
-        var model = ModelOf(parse, _graders.Resolve(parse, cluster));
-        var report = new DataReport();
-        var count = Check(model, Read(parse, report).Select(row => row.Prompt));
-        Say(report);
-        var samples = parse.GetValue(_samples);
+        var model = ModelOf(parse, _graders.ResolveForRequests(parse, cluster));
+        using var prompts = await PromptFile.Open(parse.GetValue(_prompts)!, parse.GetValue(_columns), cancellation);
+        var count = prompts.Check(() => model);
         var name = NamedModel.ShortName(parse.GetValue(_model) ?? NamedModel.NewestRun());
-        var plan = BatchPlan.Of(new BatchModel(name, model, samples)) with { Seed = parse.GetValue(_sampling.Seed) };
+        var plan = BatchPlan.Of(new BatchModel(name, model, parse.GetValue(_samples))) with { Seed = parse.GetValue(_sampling.Seed) };
         await using var session = await Session.Connect(cluster);
-        var lines = Read(parse, new DataReport())
-            .Select(row => new BatchPrompt(PromptTurn.Of(row.Prompt), row.Id) { Row = row.Prompt[^1].Row }.ToJson());
-        var input = await session.Grains.Upload(NamedModel.ShortName(path), "", DateTimeOffset.UtcNow, lines.ToAsyncEnumerable(),
-            cancellation);
-        var id = JobIds.NewBatch();
-        try
-        {
-            if (input.Lines != count)
-                throw new UserError($"{path} changed while it was read, or is a pipe: --detach needs a file");
-            await session.Grains.GetGrain<IBatchGrain>(id).Start(new BatchRequest(input, $"best of {samples} by {name}", plan.ToJson()));
-        }
-        catch (Exception e) when (e is UserError or UnauthorizedAccessException)
-        {
-            await session.Grains.GetGrain<IStoredFileGrain>(input.Id).Delete();
-            throw;
-        }
+        var id = await session.Grains.StartBatch(prompts, count, plan, "", DateTimeOffset.UtcNow, cancellation);
         // The id alone is the output, for scripts.
         await Terminal.Data.WriteLineAsync(id);
-        Notes.Say($"{count} prompts go to {name}; follow them with: {BatchCommands.Pasted(cluster, "watch", id)}");
+        Notes.Say($"{SubmissionView.Counted(count, "prompt")} for {name}; follow with: {BatchCommands.Pasted(cluster, "watch", id)}");
+        if (cluster.PageOf($"/batches/{id}") is { } page)
+            Notes.Say($"its page: {page}");
         return RunExecutor.Succeeded;
     }
-
-    private IEnumerable<(IReadOnlyList<Turn> Prompt, JsonElement? Id)> Read(ParseResult parse, DataReport report) =>
-        parse.GetValue(_graders.Option) is [_, ..] ? PreferenceFiles.StreamPromptsWithRows(parse.GetValue(_prompts)!, report)
-            : PreferenceFiles.StreamPromptsWithIds(parse.GetValue(_prompts)!, report);
 
     private SubmittedModel ModelOf(ParseResult parse, IReadOnlyList<GraderRecipe> graders)
     {
@@ -148,28 +130,5 @@ internal sealed class SubmitCommand
             Steering = _steering.Resolve(parse, model),
             Stop = stop.Contains("") ? throw new UserError("--stop: write at least one character") : stop,
         };
-    }
-
-    private static void Say(DataReport report)
-    {
-        foreach (var note in report.Notes)
-            Notes.Say($"note: {note}");
-    }
-
-    // Returns the number of prompts.
-    private static int Check(SubmittedModel model, IEnumerable<IReadOnlyList<Turn>> prompts)
-    {
-        var count = 0;
-        var cut = new List<int>();
-        foreach (var some in prompts.Chunk(CheckedAtOnce))
-        {
-            model.CheckRoles(some);
-            cut.AddRange(model.CutPrompts(some, model.Sampling.MaxNewTokens).Select(place => count + place));
-            count += some.Length;
-        }
-        if (cut.Count > 0)
-            Notes.Say($"warning: {cut.Count} prompts are too long for the model and lose their beginning: "
-                + $"index {string.Join(", ", cut.Take(CutsNamed))}{(cut.Count > CutsNamed ? ", …" : "")}");
-        return count;
     }
 }

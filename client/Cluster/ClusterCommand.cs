@@ -2,7 +2,7 @@ using System.CommandLine;
 using SelfJudge.Abstractions;
 using SelfJudge.Client.Sessions;
 using SelfJudge.Client.SharedOptions;
-using Spectre.Console;
+using SelfJudge.Hosting;
 
 namespace SelfJudge.Client.Cluster;
 
@@ -11,39 +11,53 @@ internal static class ClusterCommand
 {
     public static Command Create() => new("cluster", "Start a cluster, look at it, and stop it.")
     {
-        ClusterUpCommand.Create(), LocalClusterCommands.Add(), Status(), ClusterTop.Create(), LocalClusterCommands.Logs(),
-        LocalClusterCommands.Down(),
+        ClusterUpCommand.Create(), LocalClusterCommands.Add(), LocalClusterCommands.Remove(), Status(), ClusterTop.Create(),
+        LocalClusterCommands.Logs(), LocalClusterCommands.Down(),
     };
 
     private static Command Status()
     {
         var cluster = new ClusterChoice(ClusterChoice.LocalByDefault);
         var json = new JsonOption();
-        var command = new Command("status", "List a cluster's silos and the state of their model hosts.") { json };
+        var command = new Command("status", "List a cluster's silos, their state, its jobs and its pages.") { json };
         cluster.AddTo(command);
         command.SetAction(async (parse, cancellation) =>
         {
-            await using var session = await Session.Connect(cluster.OrLocal(parse));
-            var hosts = (await session.Grains.GetGrain<IModelHostsGrain>(0).GetStates()).ToLookup(h => h.Silo);
+            var address = cluster.OrLocal(parse);
+            await using var session = await Session.Connect(address);
+            var hosts = (await session.Grains.GetGrain<IModelHostsGrain>(0).GetStates())
+                .Where(h => LocalCluster.State?.Removed.Contains(h.Silo) != true).ToLookup(h => h.Silo);
             var members = await session.Grains.GetGrain<IManagementGrain>(0).GetHosts(onlyActive: true, cancellation);
-            var table = new Table().Border(TableBorder.Simple)
-                .AddColumns("silo", "model host", "state", "device", "waiting", "last batch", "models in training");
-            // A host whose silo has ended is still missed.
-            foreach (var silo in members.Keys.Select(s => $"{s.Endpoint}").Union(hosts.Select(h => h.Key)).Order(StringComparer.Ordinal))
-                foreach (var row in hosts[silo].Select(Row).DefaultIfEmpty(["none", "", "", "", "", ""]))
-                    table.AddRow([Markup.Escape(silo), .. row.Select(Markup.Escape)]);
+            var silos = members.Keys.Select(s => $"{s.Endpoint}").ToList();
+            var processes = address.IsLocal ? LocalCluster.Require().Silos : [];
+            var jobs = Array.FindAll(await JobSummary.List(session.Grains), job => job.IsActive);
+            var pages = address.PageOf("/cluster");
             if (parse.GetValue(json))
-                JsonOption.Print(new { Silos = members.Keys.Select(s => $"{s.Endpoint}"), Hosts = hosts.SelectMany(h => h) });
-            else
-                AnsiConsole.Write(table);
+            {
+                JsonOption.Print(new { silos, Hosts = hosts.SelectMany(h => h), processes, jobs, pages });
+                return;
+            }
+
+            // A host whose silo has ended is still missed, unless it was removed.
+            var rows = from silo in silos.Union(hosts.Select(h => h.Key))
+                       from host in hosts[silo].DefaultIfEmpty()
+                       select Row(silo, host, processes.FirstOrDefault(process => process.Address == silo));
+            Tables.Print(["silo", "name", "state", "device", "queue", "process", "restarts"],
+                rows.OrderBy(row => row[1], StringComparer.Ordinal));
+            foreach (var host in hosts.SelectMany(h => h).Where(host => host.Versions.Count > 0))
+                Console.WriteLine($"{host.Name} has {string.Join(", ", host.Versions.Select(v => $"{v.Key} version {v.Value}"))}");
+            Console.WriteLine(jobs.Length == 0 ? "no job is active" : "active jobs:");
+            foreach (var job in jobs)
+                Console.WriteLine($"  {job.Id}: {job.Activity}, {job.Done}/{job.Total}");
+            if (pages is not null)
+                Console.WriteLine($"pages: {pages}");
         });
         return command;
     }
 
-    private static string[] Row(ModelHostStatus host) =>
+    private static string[] Row(string silo, ModelHostStatus? host, LocalSilo? process) =>
     [
-        host.Name, $"{host.State}".ToLowerInvariant(), host.Device, $"{host.QueueLength}",
-        host.SinceLastBatch is { } since ? $"{Math.Max(0, since.TotalSeconds):0} s ago" : "",
-        string.Join(", ", host.Versions.Select(v => $"{v.Key} version {v.Value}")),
+        silo, host?.Name ?? "coordinator", $"{host?.State ?? ModelHostState.Healthy}".ToLowerInvariant(), host?.Device ?? "",
+        $"{host?.QueueLength}", $"{process?.ProcessId}", $"{process?.Restarts}",
     ];
 }

@@ -65,6 +65,8 @@ internal sealed record ClusterLayout((string Kind, string Address)? Store, strin
         return arguments;
     }
 
+    public string AddressOf(LocalSilo silo) => $"{new IPEndPoint(Listen, _ports[silo.Name].Numbers[0])}";
+
     public void Dispose()
     {
         foreach (var ports in _ports.Values)

@@ -1,7 +1,9 @@
+using System.Text.RegularExpressions;
+
 namespace SelfJudge.Client.Cluster;
 
 /// <summary>The logs of the local cluster: one file for each silo, and one for the supervisor.</summary>
-internal static class ClusterLog
+internal static partial class ClusterLog
 {
     private const long Longest = 10 << 20;
 
@@ -24,15 +26,17 @@ internal static class ClusterLog
     }
 
     /// <summary>Prints the last lines of some logs in the order of time, and then perhaps what is added to them.</summary>
-    public static async Task Print(Func<IEnumerable<string>> logs, int lines, bool follows, CancellationToken cancellation)
+    public static async Task Print(Func<IEnumerable<string>> logs, int lines, bool follows, bool isVerbose,
+        CancellationToken cancellation)
     {
         var read = new Dictionary<string, long>();
         for (var most = lines; ; most = int.MaxValue)
         {
             var added = new List<(string Time, string Line)>();
             foreach (var log in logs())
-                added.AddRange(ReadOn(log, read).Select(line => line.Split(' ', 3)).Where(parts => parts.Length == 3).Select(parts =>
-                    (parts[0] + parts[1], $"{parts[1]} {Path.GetFileNameWithoutExtension(log),-11} {parts[2]}")));
+                foreach (var line in ReadOn(log, read))
+                    if (line.Split(' ', 3) is [var day, var time, var text] && (isVerbose ? text : Brief(text)) is { } shown)
+                        added.Add((day + time, $"{time} {Path.GetFileNameWithoutExtension(log),-11} {shown}"));
             foreach (var (_, line) in added.OrderBy(entry => entry.Time, StringComparer.Ordinal).TakeLast(most))
                 Console.WriteLine(line);
             if (!follows)
@@ -40,6 +44,13 @@ internal static class ClusterLog
             await Task.Delay(LookPeriod, cancellation);
         }
     }
+
+    // Our own messages without their category and stack trace. Null for those of libraries.
+    private static string? Brief(string text) => Logged().Match(text) is not { Success: true, Groups: var parts } ? text
+        : parts["category"].Value.StartsWith(nameof(SelfJudge), StringComparison.Ordinal) ? parts["message"].Value : null;
+
+    [GeneratedRegex(@"\A[a-z]{4}: (?<category>\S+)\[-?[0-9]+\] ?(?<message>.*?)( [\w.]+Exception\b.*)?\z")]
+    private static partial Regex Logged();
 
     private static string[] ReadOn(string log, Dictionary<string, long> read)
     {

@@ -1,8 +1,7 @@
 using System.Diagnostics;
-using SelfJudge.Abstractions;
 using SelfJudge.Answering;
 using SelfJudge.Client.Sessions;
-using SelfJudge.Client.Train;
+using SelfJudge.Hosting;
 
 namespace SelfJudge.Client.Cluster;
 
@@ -14,8 +13,13 @@ internal sealed class ClusterSupervisor(ClusterLayout layout) : IAsyncDisposable
 
     private static readonly TimeSpan LookPeriod = TimeSpan.FromMilliseconds(200), FirstPause = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(30);
+    private static readonly Lock Saying = new();
 
     private readonly List<Member> _members = [];
+    private readonly List<string> _removed = [];
+    private Task _removing = Task.CompletedTask;
+
+    private ClusterJobs Jobs => new(ClusterAddress.Parse(layout.Address) with { Tls = layout.Tls }, Say);
 
     /// <summary>Starts the silos, the first before the others, and returns when all serve.</summary>
     /// <exception cref="UserError">One ends instead.</exception>
@@ -26,6 +30,8 @@ internal sealed class ClusterSupervisor(ClusterLayout layout) : IAsyncDisposable
                 if (!await member.Process!.Ready(cancellation))
                     throw new UserError($"{member.Silo.Name} did not start: {member.Process.LastWords}");
         _members.ForEach(member => member.HasServed = true);
+        if (LocalCluster.Kept.Last is { Cluster: var earlier })
+            await Jobs.TakeUp(earlier);
         Publish();
     }
 
@@ -35,15 +41,21 @@ internal sealed class ClusterSupervisor(ClusterLayout layout) : IAsyncDisposable
         while (!LocalCluster.IsToStop && !cancellation.IsCancellationRequested)
         {
             foreach (var silo in LocalCluster.TakeRequests())
+                Take(silo);
+            if (_members.Find(member => member.Removal is { IsCompleted: true }) is { } gone)
             {
-                _members.RemoveAll(member => member.Silo.Name == silo.Name && member.Silo.Problem is not null);
-                Add(silo);
+                _members.Remove(gone);
+                _removed.Add(gone.Silo.Address);
+                gone.Process?.Dispose();
+                Publish();
             }
-            foreach (var member in _members.Where(member => member.Silo.Problem is null))
+            foreach (var member in _members.Where(member => member.Silo.Problem is null && !member.IsStopped))
                 await LookAfter(member);
             await Task.Delay(LookPeriod, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
-        await StopRuns();
+        LocalCluster.AskToStop(); // also after Ctrl-C, for those who watch a job
+        await _removing;
+        await Jobs.PutAside(_members.Count);
     }
 
     // The first silo goes last, because it may keep the membership.
@@ -56,8 +68,20 @@ internal sealed class ClusterSupervisor(ClusterLayout layout) : IAsyncDisposable
 
     private static void Say(string line)
     {
-        ClusterLog.Append(LocalCluster.LogOf(Name), line);
+        lock (Saying)
+            ClusterLog.Append(LocalCluster.LogOf(Name), line);
         Console.WriteLine(line);
+    }
+
+    private void Take(LocalSilo request)
+    {
+        _members.RemoveAll(member => member.Silo.Name == request.Name && member.Silo.Problem is not null);
+        var known = _members.Find(member => member.Silo.Name == request.Name);
+        if (request.IsLeaving && known is { Removal: null })
+            known.Removal = _removing = Remove(known, _removing);
+        else if (!request.IsLeaving && known is null)
+            Add(request);
+        Publish();
     }
 
     private Member Add(LocalSilo silo)
@@ -71,7 +95,7 @@ internal sealed class ClusterSupervisor(ClusterLayout layout) : IAsyncDisposable
     private void Launch(Member member)
     {
         member.Process = new SiloProcess(layout.ArgumentsOf(member.Silo), LocalCluster.LogOf(member.Silo.Name));
-        member.Silo = member.Silo with { ProcessId = member.Process.Id };
+        member.Silo = member.Silo with { ProcessId = member.Process.Id, Address = layout.AddressOf(member.Silo) };
     }
 
     private async Task LookAfter(Member member)
@@ -90,6 +114,11 @@ internal sealed class ClusterSupervisor(ClusterLayout layout) : IAsyncDisposable
             member.Silo = member.Silo with { Restarts = member.Silo.Restarts + 1 };
             Publish();
         }
+        else if (member.Asked.Elapsed.TotalSeconds >= 1)
+        {
+            member.Asked.Restart();
+            member.Process?.CheckAlive();
+        }
     }
 
     private async Task Bury(Member member)
@@ -99,8 +128,7 @@ internal sealed class ClusterSupervisor(ClusterLayout layout) : IAsyncDisposable
         member.Dead.Restart();
         // A silo that cannot start is tried less and less often.
         member.Pause = ended.WasReady ? FirstPause : TimeSpan.FromTicks(Math.Min(2 * member.Pause.Ticks, LongestPause.Ticks));
-        if (!member.HasServed)
-            member.Silo = member.Silo with { Problem = ended.LastWords };
+        member.Silo = member.Silo with { LastEnd = ended.LastWords, Problem = member.HasServed ? null : ended.LastWords };
         Say($"{member.Silo.Name} ended{(member.HasServed ? " and is started again" : "")}: {ended.LastWords}");
         Publish();
         // Without a store, the membership went with the first silo, and the others cannot go on.
@@ -111,36 +139,24 @@ internal sealed class ClusterSupervisor(ClusterLayout layout) : IAsyncDisposable
     private bool AwaitsFirst(Member member) => layout.Store is null && member != _members[0] && _members[0].Process?.WasReady != true;
 
     private void Publish() => LocalCluster.Publish(new LocalClusterState(Environment.ProcessId, layout.Address, layout.Tls,
-        [.. _members.Where(member => member.HasServed || member.Silo.Problem is not null).Select(member => member.Silo)]));
-
-    // Batches need nothing: they store each result, and go on when the cluster is up again.
-    private async Task StopRuns()
+        [.. _members.Where(member => member.HasServed || member.Silo.Problem is not null).Select(member => member.Silo)])
     {
-        try
-        {
-            await using var session = await Session.Connect(ClusterAddress.Parse(layout.Address) with { Tls = layout.Tls });
-            // Silos on other machines go on with the runs.
-            if ((await session.Grains.GetGrain<IManagementGrain>(0).GetHosts(onlyActive: true, default)).Count > _members.Count)
-                return;
-            var runs = (await session.Grains.GetGrain<IClusterGrain>(0).Runs()).Where(run => !RunView.IsOver(run.State));
-            await Task.WhenAll(runs.Select(run => StopRun(session.Grains.GetGrain<IRunGrain>(run.RunId), run.Folder)));
-        }
-        catch (Exception e) when (e is UserError or OrleansException or TimeoutException)
-        {
-            Say($"runs will go on from their last checkpoints, because the cluster does not answer: {e.Message}");
-        }
-    }
+        Pages = layout.Pages,
+        Removed = [.. _removed.Except(_members.Select(member => member.Silo.Address))],
+    });
 
-    private static async Task StopRun(IRunGrain run, string folder)
+    private async Task Remove(Member member, Task earlier)
     {
-        Say($"waiting for the end of a step of run {RunId.NameOf(folder)}");
-        await run.Cancel();
-        RunStatus status;
-        while (!RunView.IsOver((status = await run.GetStatus()).State))
-            await Task.Delay(LookPeriod);
-        if (status.State == RunState.Cancelled)
-            Say($"run {RunId.NameOf(folder)} stopped{RunExecutor.Reached(status)}; go on with: "
-                + PastedCommand.Of("resume", folder, "--cluster", LocalCluster.Name));
+        await earlier;
+        await Jobs.Between(Stop);
+        await Stop();
+        Say($"{member.Silo.Name} has left the cluster");
+
+        Task Stop()
+        {
+            member.IsStopped = true;
+            return member.Process?.Stop() ?? Task.CompletedTask;
+        }
     }
 
     private sealed class Member(LocalSilo silo)
@@ -151,6 +167,14 @@ internal sealed class ClusterSupervisor(ClusterLayout layout) : IAsyncDisposable
         public SiloProcess? Process { get; set; }
         public bool HasServed { get; set; }
         public Stopwatch Dead { get; } = new();
+        /// <summary>Since it was last asked for a sign of life.</summary>
+        public Stopwatch Asked { get; } = Stopwatch.StartNew();
+
+        public Task? Removal { get; set; }
+
+        /// <summary>Whether it was stopped for good.</summary>
+        public bool IsStopped { get; set; }
+
         public TimeSpan Pause { get; set; } = FirstPause;
     }
 }

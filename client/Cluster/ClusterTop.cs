@@ -1,6 +1,7 @@
 using System.CommandLine;
 using SelfJudge.Client.Sessions;
 using SelfJudge.Client.SharedOptions;
+using SelfJudge.CommandLine;
 using SelfJudge.Hosting;
 using Spectre.Console;
 using Spectre.Console.Rendering;
@@ -23,6 +24,7 @@ internal static class ClusterTop
         cluster.AddTo(command);
         command.SetAction(async (parse, cancellation) =>
         {
+            Termination.IsExplained = true; // nothing but the watching stops
             await using var session = await Session.Connect(cluster.OrLocal(parse));
             var viewer = session.Grains.GetGrain<IClusterViewGrain>(0);
             var first = await viewer.Look();

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.CommandLine.Parsing;
 using System.Net;
 using SelfJudge.Answering;
 using SelfJudge.Answering.Graders;
@@ -47,7 +48,8 @@ internal sealed class ClusterUpCommand
     public static Command Create()
     {
         var own = new ClusterUpCommand();
-        var command = new Command("up", "Start a cluster on this machine, and restart any silo that dies.");
+        var command = new Command("up", "Start a cluster on this machine, and restart any silo that dies. Without options, it "
+            + "starts as it last was.");
         Array.ForEach<Option>([own._silos, own._devices, own._dtype, .. own._stores.Values, own._clusterId, own._listen, own._serve,
             own._graders.Option, own._speed, own._port, own._open, own._detach, own._background], command.Add);
         own._tls.AddTo(command);
@@ -79,22 +81,46 @@ internal sealed class ClusterUpCommand
 
     private async Task<int> Run(ParseResult parse, CancellationToken cancellation)
     {
-        var silos = SilosOf(parse.GetValue(_silos), parse.GetValue(_devices)!.Split(',', StringSplitOptions.TrimEntries),
-            Environment.ProcessorCount);
-        using var layout = LayoutOf(parse);
         if (parse.GetValue(_background))
             ProcessSession.Leave();
         else if (parse.GetValue(_detach))
             return await Detach(parse, cancellation);
-        using var supervising = await LocalCluster.Supervise();
+        var recalled = Recall(ref parse);
+        var silos = recalled ?? SilosOf(parse.GetValue(_silos), parse.GetValue(_devices)!.Split(',', StringSplitOptions.TrimEntries),
+            Environment.ProcessorCount);
+        using var layout = LayoutOf(parse);
+        using var supervising = await LocalCluster.Supervise(TimeProvider.System);
         await using var supervisor = new ClusterSupervisor(layout);
         Console.WriteLine($"starting {string.Join(", ", silos.Select(s => s.Device is null ? s.Name : $"{s.Name} on {s.Device}"))}");
         await supervisor.Start(silos, cancellation);
+        LocalCluster.Keep(kept => kept with { Options = [.. OptionsOf(parse)], Directory = Environment.CurrentDirectory });
         if (parse.GetValue(_open))
             Browser.Open(PageKey.Link(layout.Pages));
         Announce(layout, parse.GetValue(_background));
         await supervisor.Run(cancellation);
         return RunExecutor.Succeeded;
+    }
+
+    // Those that have values, as NAME=VALUE. Switches concern only one start.
+    private static IEnumerable<string> OptionsOf(ParseResult parse) => parse.CommandResult.Children.OfType<OptionResult>()
+        .Where(given => given.Option.ValueType != typeof(bool))
+        .SelectMany(given => given.Tokens.Select(value => $"{given.Option.Name}={value.Value}"));
+
+    // A bare command gets the options that the cluster last had. Returns its silos, or null if it is to be laid out anew.
+    private List<LocalSilo>? Recall(ref ParseResult parse)
+    {
+        static string NameOf(string option) => option.Split('=')[0];
+        var given = OptionsOf(parse).Select(NameOf).ToList();
+        if (given.Exists(name => name != _port.Name) || LocalCluster.IsUp || LocalCluster.Kept is not { Last.Silos: var silos } kept)
+            return null;
+        var options = kept.Options.Where(option => !given.Append(_silos.Name).Append(_devices.Name).Contains(NameOf(option))).ToList();
+        List<LocalSilo> again = [.. silos.Where(s => s.Problem is null).Select(s => new LocalSilo(s.Name, s.Device, s.Workers))];
+        Console.WriteLine($"as last time: {string.Join(' ', options.Prepend($"{_silos.Name}={again.Count}"))}");
+        Console.WriteLine($"(give {_silos.Name} or another option to start differently)");
+        if (Directory.Exists(kept.Directory))
+            Environment.CurrentDirectory = kept.Directory;
+        parse = parse.RootCommandResult.Command.Parse([.. parse.Tokens.Select(token => token.Value), .. options]);
+        return parse.Errors is [var error, ..] ? throw new UserError(error.Message) : again;
     }
 
     private ClusterLayout LayoutOf(ParseResult parse)

@@ -6,10 +6,14 @@ namespace SelfJudge.Client.Cluster;
 /// <summary>One life of a silo of the local cluster. What it prints goes into its log.</summary>
 internal sealed class SiloProcess : IDisposable
 {
+    // Seconds, counted in questions, so that a machine which slept does not find all its silos frozen.
+    private const int FrozenAfter = 20;
+
     private readonly Process _process;
     private readonly string _log;
     private readonly TaskCompletionSource _ready = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Lock _lock = new();
+    private int _unanswered;
 
     public SiloProcess(IEnumerable<string> arguments, string log)
     {
@@ -36,10 +40,29 @@ internal sealed class SiloProcess : IDisposable
     public async Task<bool> Ready(CancellationToken cancellation) =>
         await Task.WhenAny(_ready.Task, Ended).WaitAsync(cancellation) == _ready.Task;
 
+    /// <summary>Asks for a sign of life, and kills the process if it has long given none. To be called once a second.</summary>
+    public void CheckAlive()
+    {
+        try
+        {
+            if (WasReady && Interlocked.Increment(ref _unanswered) > FrozenAfter)
+            {
+                LastWords = $"it was frozen for {FrozenAfter} s, and was killed";
+                _process.Kill();
+            }
+            else if (WasReady)
+                _process.StandardInput.WriteLine();
+        }
+        catch (Exception e) when (e is IOException or ObjectDisposedException)
+        {
+            // It has just ended.
+        }
+    }
+
     /// <summary>Has it end in order, and kills it if that takes too long.</summary>
     public async Task Stop()
     {
-        _process.StandardInput.Close();
+        await _process.StandardInput.BaseStream.DisposeAsync();
         if (await Task.WhenAny(Ended, Task.Delay(2 * SelfJudgeServer.LongestEnd)) != Ended)
             await Kill();
     }
@@ -56,6 +79,9 @@ internal sealed class SiloProcess : IDisposable
     {
         while (await from.ReadLineAsync() is { } line)
         {
+            Interlocked.Exchange(ref _unanswered, 0);
+            if (line == SiloCommand.Alive)
+                continue;
             if (isError && line.Length > 0)
                 LastWords = line;
             lock (_lock)

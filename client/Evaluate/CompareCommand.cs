@@ -78,7 +78,7 @@ internal static class CompareCommand
             foreach (var (i, _) in sides.Index().Where(s => s.Item.Model is not null))
                 OutputFile.Check(ComparisonJob.AnswersOf(file, "ab"[i]), inputs);
             var called = cluster.Resolve(parse);
-            var graded = graders.Resolve(parse, called);
+            var graded = graders.ResolveForRequests(parse, called);
             var named = (parse.GetValue(judge.Judge), graded) switch
             {
                 (null, []) => throw new UserError("Option '--judge' is required."),

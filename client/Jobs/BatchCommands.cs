@@ -1,46 +1,46 @@
 using SelfJudge.Abstractions;
 using SelfJudge.Answering;
 using SelfJudge.Answering.Answers;
-using SelfJudge.Client.Cluster;
+using SelfJudge.Answering.Models;
 using SelfJudge.Client.Sessions;
 using SelfJudge.Client.SharedOptions;
 using SelfJudge.Client.Train;
+using SelfJudge.CommandLine;
 using SelfJudge.Hosting;
+using SelfJudge.Runs.Folders;
 
 namespace SelfJudge.Client.Jobs;
 
 /// <summary>What the console's commands do with a batch. Each returns the exit code.</summary>
+/// <param name="id">The id, its beginning, or the name of the batch's file. It becomes the whole id once the batch is found.</param>
 internal sealed class BatchCommands(ClusterAddress cluster, string id)
 {
     private static readonly TimeSpan LookPeriod = TimeSpan.FromMilliseconds(250), LinePeriod = TimeSpan.FromSeconds(5);
 
+    private bool _hasWarned;
+
+    /// <summary>Whether a word names a batch, and not a run.</summary>
+    public static bool IsMeant(string word) => JobIds.IsBatch(word) || JobIds.BatchPrefix(word) is not null
+        && RunNames.TryFind(word) is null && KnownRuns.Noted().All(run => run.Name != word);
+
     /// <summary>A command on a batch that a person can paste.</summary>
     public static string Pasted(ClusterAddress cluster, params string[] arguments) =>
-        PastedCommand.Of(LocalCluster.State?.Cluster == $"{cluster}" ? arguments : [.. arguments, "--cluster", $"{cluster}"]);
+        PastedCommand.Of(cluster.IsLocal ? arguments : [.. arguments, "--cluster", $"{cluster}"]);
 
     public Task<int> Show(bool asJson) => With((_, batch) =>
     {
         if (asJson)
             JsonOption.Print(batch);
         else
-            Console.WriteLine($"{Describe(batch)}\n{batch.Name}, {batch.Description}{(batch.Message is null ? "" : $"\n{batch.Message}")}");
+            Console.WriteLine(string.Join('\n', new[] { Describe(batch), $"{batch.Name}, {batch.Description}", batch.Summary, batch.Message,
+                batch.Warning, cluster.PageOf($"/batches/{id}")?.ToString() }.OfType<string>()));
         return Task.FromResult(RunExecutor.Succeeded);
     });
 
     public Task<int> Watch(CancellationToken cancellation) => With(async (grains, batch) =>
     {
-        for (var said = DateTime.MinValue; batch.IsActive && !cancellation.IsCancellationRequested; batch = await Find(grains))
-        {
-            if (DateTime.UtcNow - said >= LinePeriod)
-            {
-                said = DateTime.UtcNow;
-                Console.WriteLine($"{batch.Done}/{batch.Total} prompts  " + (batch.Message ?? $"{batch.PromptsPerSecond:0.0} prompts/s"
-                    + (batch.SecondsLeft is { } left ? $"  {Duration.Text(left)} left" : "")));
-            }
-            await Task.Delay(LookPeriod, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        }
-        if (batch.State == RunState.Failed)
-            throw new UserError($"batch {id} failed: {batch.Message}\nfix the cause, then go on with: {Pasted(cluster, "resume", id)}");
+        batch = await Follow(grains, batch, Console.Out, cancellation);
+        CheckHasNotFailed(batch);
         Console.WriteLine(Describe(batch));
         if (!batch.IsActive)
             Console.WriteLine($"fetch its answers with: {Pasted(cluster, "results", id, "--out", "answers.jsonl")}");
@@ -74,38 +74,87 @@ internal sealed class BatchCommands(ClusterAddress cluster, string id)
     });
 
     /// <summary>Writes the results that are done. A file that has the first of them gets the rest.</summary>
-    public Task<int> Fetch(string file, CancellationToken cancellation) => With(async (grains, batch) =>
+    /// <param name="path">Null prints them.</param>
+    public Task<int> Fetch(string? path, bool isShort, bool waits, CancellationToken cancellation) => With(async (grains, batch) =>
     {
-        var written = await Fetched(grains, batch, file);
-        await using var lines = ResultLines.Append(file);
-        await foreach (var result in grains.ResultsOf(batch, written))
+        if (isShort && batch.Endpoint is not null)
+            throw new UserError($"--short: batch {id} holds requests of OpenAI's protocol, whose results have only one form");
+        batch = waits ? await Follow(grains, batch, Console.Error, cancellation) : batch;
+        var form = batch.Endpoint is null ? AnswerFile.FormOf(path, isShort) : AnswerForm.Full;
+        await Write(grains, batch, path, await AnswerFile.Of(path, form, grains.PromptsOf(batch)), cancellation);
+        var rest = batch.State switch
         {
-            cancellation.ThrowIfCancellationRequested();
-            await lines.WriteAsync(result.Lines[0] + "\n");
-            written++;
-        }
-        Console.WriteLine($"{written} of {batch.Total} results are in {file}"
-            + (written < batch.Total ? $"; the batch is {Word(batch)}, and the same command fetches later ones" : ""));
-        return written < batch.Total ? RunExecutor.Cancelled : RunExecutor.Succeeded;
+            _ when batch.Done == batch.Total => "",
+            RunState.Running => "; the batch is running, and the same command fetches later ones",
+            RunState.Failed => "",
+            _ => $"; the batch is cancelled, so no more will come without: {Pasted(cluster, "resume", id)}",
+        };
+        await (path is null ? Console.Error : Console.Out)
+            .WriteLineAsync($"{batch.Done} of {batch.Total} results are {(path is null ? "done" : $"in {path}")}{rest}");
+        Warn(batch);
+        CheckHasNotFailed(batch);
+        return batch.Done < batch.Total ? RunExecutor.Cancelled : RunExecutor.Succeeded;
     });
 
-    private static string Word(BatchStatus batch) => $"{batch.State}".ToLowerInvariant();
+    private static string Describe(BatchStatus batch) =>
+        $"batch {batch.Id} {(batch.State == RunState.Failed ? "has" : "is")} {RunList.Word(batch.State)}: {batch.Done} of {batch.Total} "
+        + (batch.Total == 1 ? "prompt" : "prompts") + (batch.Failed > 0 ? $", {batch.Failed} of them refused" : "");
 
-    private static string Describe(BatchStatus batch) => $"batch {batch.Id} is {Word(batch)}: {batch.Done} of {batch.Total} prompts"
-        + (batch.Failed > 0 ? $", {batch.Failed} of them refused" : "");
-
-    // How many results the file has. Each must be this batch's.
-    private async Task<int> Fetched(IGrainFactory grains, BatchStatus batch, string file)
+    private async Task<BatchStatus> Follow(IGrainFactory grains, BatchStatus batch, TextWriter output, CancellationToken cancellation)
     {
-        await using var own = grains.ResultsOf(batch).GetAsyncEnumerator();
-        var count = 0;
-        foreach (var line in ResultLines.Read(file, batch.Endpoint is null ? PromptResult.Beginning : "{\"id\":", (_, text) => text))
+        for (var said = DateTime.MinValue; ; batch = await Find(grains).WaitAsync(cancellation))
         {
-            count++;
-            if (!await own.MoveNextAsync() || own.Current.Lines[0] != line)
-                throw new UserError($"{file}:{count}: no result of batch {id}; name another file with --out");
+            Warn(batch);
+            if (!batch.IsActive)
+                return batch;
+            if (DateTime.UtcNow - said >= LinePeriod)
+            {
+                said = DateTime.UtcNow;
+                await output.WriteLineAsync($"{batch.Done}/{batch.Total} prompts  " + (batch.Message
+                    ?? $"{batch.PromptsPerSecond:0.0} prompts/s" + (batch.SecondsLeft is { } left ? $"  {Duration.Text(left)} left" : "")));
+            }
+
+            await Task.Delay(LookPeriod, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (cancellation.IsCancellationRequested)
+                return batch;
         }
-        return count;
+    }
+
+    // What the file has already must be this batch's.
+    private async Task Write(IGrainFactory grains, BatchStatus batch, string? path, AnswerFile file, CancellationToken cancellation)
+    {
+        await using var own = grains.LinesOf(batch, file).GetAsyncEnumerator(cancellation);
+        var hasMore = await own.MoveNextAsync();
+        foreach (var (place, line) in file.Lines(() => hasMore ? own.Current : null).Index())
+            hasMore = hasMore && own.Current == line.TrimEnd('\r') ? await own.MoveNextAsync()
+                : throw new UserError($"{path}:{place + 1}: no result of batch {id}; name another file with --out");
+        await using var lines = path is null ? null : file.Append();
+        for (; hasMore; hasMore = await own.MoveNextAsync())
+        {
+            cancellation.ThrowIfCancellationRequested();
+            await (lines ?? Terminal.Data).WriteAsync(own.Current + "\n");
+        }
+    }
+
+    private void Warn(BatchStatus batch)
+    {
+        if (batch.Warning is not null && !_hasWarned)
+            Notes.Say($"warning: {batch.Warning}");
+        _hasWarned |= batch.Warning is not null;
+    }
+
+    private void CheckHasNotFailed(BatchStatus batch)
+    {
+        if (batch.State == RunState.Failed)
+            throw new UserError($"batch {id} failed: {batch.Message}\nfix the cause, then go on with: {Pasted(cluster, "resume", id)}");
+    }
+
+    private async Task<string> WholeId(IGrainFactory grains)
+    {
+        var found = (await cluster.Ask(grains.AllBatches)).Where(batch => batch.Name == id
+            || JobIds.BatchPrefix(id) is { } prefix && batch.Id.StartsWith(prefix, StringComparison.Ordinal)).Select(b => b.Id).ToList();
+        return found.Count > 1 ? throw new UserError($"'{id}' fits several batches: name one of {string.Join(", ", found)}")
+            : found.FirstOrDefault(id);
     }
 
     private async Task<BatchStatus> Find(IGrainFactory grains) => await cluster.Ask(() => grains.FindBatch(id))
@@ -114,6 +163,7 @@ internal sealed class BatchCommands(ClusterAddress cluster, string id)
     private async Task<int> With(Func<IGrainFactory, BatchStatus, Task<int>> work)
     {
         await using var session = await Session.Connect(cluster);
+        id = JobIds.IsBatch(id) ? id : await WholeId(session.Grains);
         return await work(session.Grains, await Find(session.Grains));
     }
 }

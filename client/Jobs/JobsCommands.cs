@@ -1,11 +1,10 @@
 using System.CommandLine;
 using SelfJudge.Abstractions;
-using SelfJudge.Client.Cluster;
+using SelfJudge.Answering;
 using SelfJudge.Client.Outputs;
 using SelfJudge.Client.Sessions;
 using SelfJudge.Client.SharedOptions;
 using SelfJudge.Hosting;
-using Spectre.Console;
 
 namespace SelfJudge.Client.Jobs;
 
@@ -25,16 +24,15 @@ internal static class JobsCommands
             foreach (var run in await RunList.OfThisMachine(except: rows.Select(row => row.Id)))
                 rows.Add(new JobRow(run.Id, JobKind.Run, run.Row.Run, run.Row.State,
                     run.Row.Steps > 0 ? $"{run.Row.Stage} {run.Row.Step}/{run.Row.Steps}" : ""));
-            var table = Tables.Of("job", "kind", "name", "state", "progress");
-            foreach (var row in rows)
-                table.Add(row.Kind == JobKind.Batch ? row.Id : row.Name, $"{row.Kind}".ToLowerInvariant(),
-                    row.Kind == JobKind.Batch ? row.Name : "", row.State, row.Progress);
             if (parse.GetValue(json))
                 JsonOption.Print(rows);
-            else if (rows.Count == 0)
+            else if (rows.Count > 0)
+                Tables.Print(["job", "kind", "name", "state", "progress", "began"], rows.Select(CellsOf), yielding: 2);
+            if (called is null && File.Exists(LocalCluster.Storage))
+                Notes.Say(string.Join("\n  ", LocalCluster.Kept.Batches.Prepend(
+                    "the local cluster is down; it keeps its batches, and 'cluster up' continues them")));
+            else if (rows.Count == 0 && !parse.GetValue(json))
                 Console.WriteLine("no jobs: 'train' starts a run, and 'submit --detach' a batch");
-            else
-                AnsiConsole.Write(table);
         });
         return command;
     }
@@ -44,14 +42,17 @@ internal static class JobsCommands
         var batch = BatchArgument();
         var output = new Option<string>("--out")
         {
-            Description = "The results file, as 'submit' writes it. A file with the first results gets the rest.",
+            Description = "The results file, as 'submit' writes it, or - to print them. A file with the first results gets the rest.",
             Required = true,
         };
         var cluster = new ClusterChoice(ClusterChoice.LocalByDefault);
-        var command = new Command("results", "Fetch the answers of a batch, as far as they are done.") { batch, output };
+        var isShort = CommonOptions.Short();
+        var wait = new Option<bool>("--wait") { Description = "Wait until the batch has ended. Exit code 3 then means it was cancelled." };
+        var command = new Command("results", "Fetch the answers of a batch, as far as they are done. The exit code is 3 while some are "
+            + "missing, and 1 if the batch has failed.") { batch, output, isShort, wait };
         cluster.AddTo(command);
         command.SetAction((parse, cancellation) => new BatchCommands(cluster.OrLocal(parse), parse.GetValue(batch)!)
-            .Fetch(OutputFile.Check(parse.GetValue(output)!), cancellation));
+            .Fetch(OutputFile.CheckUnlessPrinted(parse.GetValue(output)!), parse.GetValue(isShort), parse.GetValue(wait), cancellation));
         return command;
     }
 
@@ -65,16 +66,27 @@ internal static class JobsCommands
         return command;
     }
 
-    private static Argument<string> BatchArgument() => new("batch") { Description = "The id that 'submit --detach' printed." };
+    private static Argument<string> BatchArgument() =>
+        new("batch") { Description = "The id that 'submit --detach' printed, its beginning, or the name of the prompts' file." };
+
+    private static string[] CellsOf(JobRow row) =>
+    [
+        row.Kind == JobKind.Batch ? row.Id : row.Name, $"{row.Kind}".ToLowerInvariant(), row.Kind == JobKind.Batch ? row.Name : "",
+        row.IsWaiting || row.State.StartsWith("waiting", StringComparison.Ordinal) ? "waiting"
+            : row.State.StartsWith(RunSummary.InCluster, StringComparison.Ordinal) ? "no answer" : row.State,
+        row.Progress, row.Began?.ToLocalTime() is not { } began ? "" : began.Date == DateTime.Today ? $"{began:HH:mm}" : $"{began:MM-dd}",
+    ];
 
     private static async Task<List<JobRow>> RowsOf(ClusterAddress cluster)
     {
         await using var session = await Session.Connect(cluster);
         var runs = await cluster.Ask(session.Grains.GetGrain<IClusterGrain>(0).Runs);
-        var jobs = runs.Select(JobSummary.Of).Concat((await cluster.Ask(session.Grains.AllBatches)).Select(JobSummary.Of));
+        var batches = await cluster.Ask(session.Grains.AllBatches);
+        var jobs = runs.Select(JobSummary.Of).Concat(batches.Select(JobSummary.Of));
         var served = (await session.Grains.GetGrain<IClusterViewGrain>(0).Look()).Served;
         return [.. jobs.OrderBy(job => !job.IsActive).Select(job => new JobRow(job.Id, job.Kind, job.Name,
-            $"{job.State}".ToLowerInvariant(), ProgressOf(job))),
+            $"{job.State}".ToLowerInvariant(), ProgressOf(job), job.Waiting is not null,
+            Array.Find(batches, batch => batch.Id == job.Id)?.Created)),
             .. served.Select(model => new JobRow(model.Name, JobKind.Served, model.Name, "serving", $"{model.CallsPerSecond:0.0}/s"))];
     }
 
@@ -85,5 +97,6 @@ internal static class JobsCommands
         _ => $"{job.Activity} {job.Done}/{job.Total}",
     };
 
-    private sealed record JobRow(string Id, JobKind Kind, string Name, string State, string Progress);
+    private sealed record JobRow(string Id, JobKind Kind, string Name, string State, string Progress, bool IsWaiting = false,
+        DateTimeOffset? Began = null);
 }

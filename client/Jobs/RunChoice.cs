@@ -3,7 +3,6 @@ using SelfJudge.Answering;
 using SelfJudge.Answering.Models;
 using SelfJudge.Client.Sessions;
 using SelfJudge.Client.SharedOptions;
-using SelfJudge.Hosting;
 using SelfJudge.Runs.Folders;
 
 namespace SelfJudge.Client.Jobs;
@@ -13,7 +12,7 @@ internal sealed class RunChoice
 {
     private readonly Argument<string> _run = new("run")
     {
-        Description = "A run's folder or name, or a batch's id. With --cluster, a run's id or name there."
+        Description = "A run's folder or name, or a batch's id or its beginning. With --cluster, a run's id or name there."
     };
     private readonly ClusterChoice _cluster = new("By default the run's folder names it, and a batch is in the local one.");
 
@@ -25,7 +24,7 @@ internal sealed class RunChoice
 
     /// <summary>Null unless a batch is named.</summary>
     public BatchCommands? Batch(ParseResult parse) =>
-        JobIds.IsBatch(parse.GetValue(_run)!) ? new BatchCommands(_cluster.OrLocal(parse), parse.GetValue(_run)!) : null;
+        BatchCommands.IsMeant(parse.GetValue(_run)!) ? new BatchCommands(_cluster.OrLocal(parse), parse.GetValue(_run)!) : null;
 
     /// <summary>The run's folder; null where it is named on a cluster.</summary>
     /// <exception cref="UserError">There is no such run.</exception>

@@ -1,5 +1,6 @@
 using SelfJudge.Abstractions;
 using SelfJudge.Answering;
+using SelfJudge.Answering.Models;
 using SelfJudge.Client.Sessions;
 using SelfJudge.CommandLine;
 using SelfJudge.Runs.Folders;
@@ -52,7 +53,8 @@ internal sealed class RunConnection : IAsyncDisposable
         {
             var path = Path.TrimEndingDirectorySeparator(Path.GetFullPath(run));
             var found = (await session.Grains.GetGrain<IClusterGrain>(0).Runs())
-                .Where(r => r.RunId == run || r.Folder == path || RunId.NameOf(r.Folder) == run).ToList();
+                .Where(r => r.Folder == path || RunId.NameOf(r.Folder) == run || RunNames.Abbreviates(run, r.RunId, RunId.NameOf(r.Folder)))
+                .ToList();
             if (found.Count > 1)
                 throw new UserError($"the cluster at {cluster} has several runs '{run}': name one by its id, "
                     + string.Join(" or ", found.Select(r => r.RunId)));
@@ -74,7 +76,7 @@ internal sealed class RunConnection : IAsyncDisposable
     /// <exception cref="OrleansException">Nobody answers any more.</exception>
     /// <exception cref="TimeoutException">Likewise.</exception>
     public Task<RunStatus> GetStatus() =>
-        _cluster.Ask(() => IsByFolder && _cluster.Store is null ? RemoteRun.GetStatus(Grain, Folder) : Grain.GetStatus());
+        _cluster.AskRun(Id, () => IsByFolder && _cluster.Store is null ? RemoteRun.GetStatus(Grain, Folder) : Grain.GetStatus());
 
     public ValueTask DisposeAsync() => _session.DisposeAsync();
 }

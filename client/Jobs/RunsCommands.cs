@@ -7,7 +7,6 @@ using SelfJudge.Client.Sessions;
 using SelfJudge.Client.SharedOptions;
 using SelfJudge.Client.Train;
 using SelfJudge.CommandLine;
-using SelfJudge.Hosting;
 using SelfJudge.Preferences.Evaluation;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Runs.Folders;
@@ -112,6 +111,7 @@ internal static class RunsCommands
         run.AddTo(command);
         command.SetAction(async (parse, cancellation) =>
         {
+            Termination.IsExplained = true; // nothing but the watching stops
             if (run.Batch(parse) is { } batch)
                 return await batch.Watch(cancellation);
             await using var connection = await run.Connect(parse);
@@ -151,7 +151,13 @@ internal static class RunsCommands
             {
                 RunStatus status;
                 while (!RunView.IsOver((status = await connection.GetStatus()).State))
+                {
+                    // The local cluster's supervisor may have paused the run, and continued it since.
+                    if (status.State == RunState.Running)
+                        await connection.Grain.Cancel();
                     await Task.Delay(TimeSpan.FromMilliseconds(100), cancellation);
+                }
+
                 Console.WriteLine($"run {folder.Name} is {RunList.Word(status.State)}{RunExecutor.Reached(status)}");
             }
             catch (Exception e) when (connection.IsByFolder && e is OrleansException or TimeoutException)
@@ -168,14 +174,15 @@ internal static class RunsCommands
         var run = new Argument<string>("run") { Description = "A run's folder or name, or a batch's id." };
         var cluster = new ClusterChoice();
         var device = new DeviceOptions();
-        var command = new Command("resume", "Continue a run or a batch that was cancelled, failed or killed.") { run };
+        var detach = new Option<bool>("--detach") { Description = "Hand the run to the cluster, print how to follow it, and exit." };
+        var command = new Command("resume", "Continue a run or a batch that was cancelled, failed or killed.") { run, detach };
         cluster.AddTo(command);
         device.AddTo(command);
         command.SetAction(async (parse, cancellation) =>
         {
-            if (JobIds.IsBatch(parse.GetValue(run)!))
+            if (BatchCommands.IsMeant(parse.GetValue(run)!))
                 return await new BatchCommands(cluster.OrLocal(parse), parse.GetValue(run)!).Resume();
-            var named = cluster.Resolve(parse);
+            var named = parse.GetValue(detach) ? cluster.OrLocal(parse) : cluster.Resolve(parse);
             var computing = device.Resolve(parse, named);
             var folder = RunNames.FindAnywhere(parse.GetValue(run)!);
             if (File.Exists(folder.Result))
@@ -186,7 +193,7 @@ internal static class RunsCommands
             RunMarker.Check(folder, RunMarker.Run);
             await CheckClusterIsDone(folder, named);
             return await RunExecutor.Execute(RecipeFile.LoadOfRun(folder.Recipe), folder, named, computing,
-                parse.GetValue(CommandLineProgram.Verbose), cancellation);
+                parse.GetValue(CommandLineProgram.Verbose), cancellation, parse.GetValue(detach));
         });
         return command;
     }

@@ -11,7 +11,7 @@ internal static class OutputFile
     /// <exception cref="UserError">It cannot be written, or is one of the inputs.</exception>
     public static string Check(string output, params IEnumerable<string?> inputs)
     {
-        var file = Path.GetFullPath(output);
+        var file = output == "-" ? throw new UserError("--out -: this command writes only to a file: name one") : Path.GetFullPath(output);
         if (Directory.Exists(file))
             throw new UserError($"--out {file} is a folder: name a file");
         // What stands there already is read and replaced, which a device or a pipe does not bear.
@@ -24,6 +24,10 @@ internal static class OutputFile
         OutputPlace.TryFile(file);
         return file;
     }
+
+    /// <summary>The same for a command that can print its results; null if it is to.</summary>
+    public static string? CheckUnlessPrinted(string output, params IEnumerable<string?> inputs) =>
+        output is "-" or "/dev/stdout" ? null : Check(output, inputs);
 
     private static bool IsOfTheSystem(string path) =>
         path.StartsWith("/dev/", StringComparison.Ordinal) && !path.StartsWith("/dev/shm/", StringComparison.Ordinal)

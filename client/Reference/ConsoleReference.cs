@@ -51,30 +51,33 @@ internal static class ConsoleReference
 
     private static IEnumerable<Option> OptionsOf(Command command) => command.Options.Where(o => !o.Hidden && o is not HelpOption);
 
-    private static IEnumerable<Row> OptionRows(Command command) => OptionsOf(command).Select(o =>
+    public static IEnumerable<Row> OptionRows(Command command) => OptionsOf(command).Select(o =>
         new Row(o.Name, Value(o), o.Description, o.Required ? "required" : Default(o.HasDefaultValue, o.GetDefaultValue)));
 
-    private static void Append(StringBuilder page, Command command, List<Row> common)
+    public static IEnumerable<Row> ArgumentRows(Command command) =>
+        command.Arguments.Select(a => new Row(a.Name.ToUpperInvariant(), "", a.Description, Default(a.HasDefaultValue, a.GetDefaultValue)));
+
+    public static string UsageOf(Command command)
     {
         List<string> usage = [PathOf(command), .. command.Arguments.Select(Usage),
             .. OptionsOf(command).Where(o => o.Required).Select(o => $"{o.Name} {Value(o)}")];
         if (OptionsOf(command).Any(o => !o.Required))
             usage.Add("[options]");
+        return string.Join(' ', usage);
+    }
+
+    private static void Append(StringBuilder page, Command command, List<Row> common)
+    {
         page.Append(CultureInfo.InvariantCulture,
-            $"\n## {PathOf(command)}\n\n`selfjudge {string.Join(' ', usage)}`\n\n{Markdown.Text(command.Description ?? "")}\n");
-        List<Row> own =
-        [
-            .. command.Arguments.Select(a =>
-                new Row(a.Name.ToUpperInvariant(), "", a.Description, Default(a.HasDefaultValue, a.GetDefaultValue))),
-            .. OptionRows(command).Except(common),
-        ];
+            $"\n## {PathOf(command)}\n\n`selfjudge {UsageOf(command)}`\n\n{Markdown.Text(command.Description ?? "")}\n");
+        List<Row> own = [.. ArgumentRows(command), .. OptionRows(command).Except(common)];
         if (own.Count > 0)
             page.Append(Header).AppendJoin("", own);
         if (OptionRows(command).Intersect(common).Select(row => $"`{row.Name}`").ToList() is { Count: > 0 } shared)
             page.Append(CultureInfo.InvariantCulture, $"\n[Common options](#common-options): {string.Join(", ", shared)}.\n");
     }
 
-    private static string PathOf(Command command) =>
+    public static string PathOf(Command command) =>
         command.Parents.OfType<Command>().FirstOrDefault() is { } parent and not RootCommand ? $"{PathOf(parent)} {command.Name}"
             : command.Name;
 
@@ -98,7 +101,7 @@ internal static class ConsoleReference
         var known => $"`{Convert.ToString(known, CultureInfo.InvariantCulture)}`",
     };
 
-    private sealed record Row(string Name, string Placeholder, string? Meaning, string ByDefault)
+    public sealed record Row(string Name, string Placeholder, string? Meaning, string ByDefault)
     {
         public override string ToString() => $"| `{$"{Name} {Placeholder}".TrimEnd()}` | {Markdown.Cell(Meaning ?? "")} | {ByDefault} |\n";
     }

@@ -1,28 +1,33 @@
 using System.CommandLine;
 using System.CommandLine.Invocation;
+using SelfJudge.CommandLine;
 
 namespace SelfJudge.Client.Reference;
 
 internal sealed record CommandGroup(string Title, IReadOnlyList<Command> Commands);
 
-/// <summary>The help of the console itself: the first sentence of each command, under its group. Commands keep the usual help.</summary>
-internal sealed class GroupedHelp(IReadOnlyList<CommandGroup> groups, SynchronousCommandLineAction usual) : SynchronousCommandLineAction
+/// <summary>The console's help, made for 80 columns: its commands in groups, or one command with an example and its options.</summary>
+internal sealed class GroupedHelp(IReadOnlyList<CommandGroup> groups) : SynchronousCommandLineAction
 {
-    private const int Width = 79, Indent = 16;
+    private const int Width = 79, Indent = 16, Below = 6;
 
     public override bool ClearsParseErrors => true;
 
     public override int Invoke(ParseResult parseResult)
     {
-        if (parseResult.CommandResult.Command is not RootCommand root)
-            return usual.Invoke(parseResult);
         var output = parseResult.InvocationConfiguration.Output;
+        if (parseResult.CommandResult.Command is not RootCommand root)
+        {
+            Describe(output, parseResult.CommandResult.Command, parseResult.RootCommandResult.Command.Name);
+            return 0;
+        }
+
         output.WriteLine($"{root.Description}\n\nUsage:\n  {root.Name} [command] [options]");
         foreach (var group in groups)
         {
             output.WriteLine($"\n{group.Title}:");
             foreach (var command in group.Commands)
-                Write(output, command.Name, command.Description!.Split(". ")[0].TrimEnd('.') + ".");
+                List(output, command);
         }
         output.WriteLine("\nOptions:");
         foreach (var option in root.Options)
@@ -31,15 +36,43 @@ internal sealed class GroupedHelp(IReadOnlyList<CommandGroup> groups, Synchronou
         return 0;
     }
 
-    private static void Write(TextWriter output, string name, string text)
+    private static void Describe(TextWriter output, Command command, string program)
     {
-        var line = $"  {name}".PadRight(Indent - 1);
+        output.WriteLine("Description:");
+        Write(output, "", command.Description!, 2);
+        output.WriteLine($"\nUsage:\n  {program} {ConsoleReference.UsageOf(command)}{(command.Subcommands.Count > 0 ? " [command]" : "")}");
+        output.WriteLine($"\nExample:\n  {program} {Examples.Of(ConsoleReference.PathOf(command))}");
+        if (command.Subcommands.Count > 0)
+            output.WriteLine("\nCommands:");
+        foreach (var inner in command.Subcommands.Where(inner => !inner.Hidden))
+            List(output, inner);
+        output.WriteLine(command.Arguments.Count > 0 ? "\nArguments and options:" : "\nOptions:");
+        foreach (var row in ConsoleReference.ArgumentRows(command).Concat(ConsoleReference.OptionRows(command))
+            .Append(new(CommandLineProgram.Verbose.Name, "", CommandLineProgram.Verbose.Description, "")))
+        {
+            var byDefault = row.ByDefault switch
+            {
+                "" or "``" => "",
+                ['`', .. var value, '`'] => $"  [default: {value}]",
+                var word => $"  [{word}]",
+            };
+            output.WriteLine($"  {row.Name} {row.Placeholder}".TrimEnd() + byDefault);
+            Write(output, "", row.Meaning ?? "", Below);
+        }
+    }
+
+    private static void List(TextWriter output, Command command) =>
+        Write(output, command.Name, command.Description!.Split(". ")[0].TrimEnd('.') + ".");
+
+    private static void Write(TextWriter output, string name, string text, int indent = Indent)
+    {
+        var line = $"  {name}".TrimEnd().PadRight(indent - 1);
         foreach (var word in text.Split(' '))
         {
             if (line.Length + 1 + word.Length > Width)
             {
                 output.WriteLine(line);
-                line = new string(' ', Indent - 1);
+                line = new string(' ', indent - 1);
             }
             line += " " + word;
         }

@@ -5,6 +5,7 @@ using System.Text.Json.Serialization;
 using SelfJudge.Abstractions;
 using SelfJudge.Answering;
 using SelfJudge.CommandLine;
+using SelfJudge.Hosting;
 using SelfJudge.Hosting.Clustering;
 
 namespace SelfJudge.Client.Sessions;
@@ -18,6 +19,12 @@ internal sealed record ClusterAddress(IPEndPoint? Gateway, ClusterStore? Store, 
 
     /// <summary>By what it lets us in; null where that is the user's secret.</summary>
     public TlsFiles? Tls { get; init; }
+
+    /// <summary>Whether it is the cluster of <c>cluster up</c>, whose supervisor restarts any silo.</summary>
+    public bool IsLocal => LocalCluster.State?.Cluster == $"{this}";
+
+    /// <summary>The address of one of its pages; null if that is not known.</summary>
+    public Uri? PageOf(string path) => IsLocal && LocalCluster.State?.Pages is { } pages ? PageKey.Link(new Uri(pages, path)) : null;
 
     /// <exception cref="IOException">They cannot be used.</exception>
     public Credentials OpenCredentials() =>
@@ -57,9 +64,38 @@ internal sealed record ClusterAddress(IPEndPoint? Gateway, ClusterStore? Store, 
             catch (Exception e) when (e is OrleansException or TimeoutException
                 && TimeProvider.System.GetElapsedTime(since ??= TimeProvider.System.GetTimestamp()) < Patience)
             {
-                if (Gateway is not null && !await IsListening(Gateway))
+                if (Gateway is not null && !await IsListening(Gateway) && !await AwaitRestart())
                     throw;
             }
+    }
+
+    /// <summary>A run's status. One that the supervisor has stopped for a moment is waiting, not cancelled.</summary>
+    public async Task<RunStatus> AskRun(string id, Func<Task<RunStatus>> question)
+    {
+        bool IsPaused() => LocalCluster.Kept.PausedRuns.ContainsKey(id) && !LocalCluster.IsToStop && IsLocal;
+        var wasPaused = IsPaused();
+        var status = await Ask(question);
+        if (status.Waiting?.Split(" at the page ") is [var awaited, var path] && PageOf(path) is { } page)
+            return status with { Message = $"{awaited} at {page}" };
+        return status.State is RunState.Cancelled && (wasPaused || IsPaused())
+            ? status with { State = RunState.Running, Message = "waiting for a model host to leave" } : status;
+    }
+
+    /// <summary>Waits while the local cluster's first silo is started again. Returns whether that silo listens.</summary>
+    public async Task<bool> AwaitRestart()
+    {
+        for (var waited = TimeSpan.Zero; Gateway is not null && IsLocal && waited < Patience; waited += Pause)
+        {
+            if (await IsListening(Gateway))
+                return true;
+            if (LocalCluster.IsToStop || Termination.IsRequested)
+                break;
+            if (waited == TimeSpan.Zero)
+                Notes.Say("waiting: the local cluster is restarting its silos");
+            await Task.Delay(Pause);
+        }
+
+        return false;
     }
 
     public override string ToString() => Store?.AddressOf(ClusterId) ?? $"{Gateway}";

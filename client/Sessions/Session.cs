@@ -62,6 +62,9 @@ internal sealed class Session : IAsyncDisposable
     /// <exception cref="UserError">Nobody answers there.</exception>
     public static async Task<Session> Connect(ClusterAddress cluster)
     {
+        if (LocalCluster.State is { Pages.Port: var pages } && cluster.Gateway?.Equals(new IPEndPoint(IPAddress.Loopback, pages)) == true)
+            throw new UserError($"--cluster {cluster} names the port of the pages, and a gateway is meant: write --cluster local");
+        await cluster.AwaitRestart();
         var client = await new ClusterConnection(cluster.Gateway, cluster.Store, cluster.ClusterId, cluster.OpenCredentials(),
             TimeProvider.System).Open();
         return new Session(client.Services.GetRequiredService<IGrainFactory>(), null, client, null);

@@ -1,8 +1,8 @@
 using System.CommandLine;
 using SelfJudge.Answering;
-using SelfJudge.Client.Cluster;
 using SelfJudge.Client.Sessions;
 using SelfJudge.CommandLine;
+using SelfJudge.Hosting;
 using SelfJudge.Hosting.Clustering;
 
 namespace SelfJudge.Client.SharedOptions;

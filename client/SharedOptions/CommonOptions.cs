@@ -19,6 +19,9 @@ internal static class CommonOptions
 
     public static Option<string?> Out() => new("--out") { Description = "The run's folder. The default is a new folder under runs/." };
 
+    public static Option<bool> Short() =>
+        new("--short") { Description = "Write only the input's columns and the answer, without the other samples and the bracket." };
+
     public static Option<string[]> Settings() =>
         new("--set")
         {
@@ -31,7 +34,7 @@ internal static class CommonOptions
         {
             Description =
             "The columns of an unknown data layout, as in prompt=question,chosen=answers.0.text,rejected=answers.1.text. The names "
-            + "rejected and system are optional.",
+            + "rejected and system are optional, and prompts alone need only prompt=question.",
             CustomParser = result =>
             {
                 try

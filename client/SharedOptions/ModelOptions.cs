@@ -43,14 +43,12 @@ internal sealed class ModelOptions
 /// <summary>The options that say how text is drawn; what is left out is as the run's recipe, or else the paper, has it.</summary>
 internal sealed class SamplingChoices
 {
-    private readonly Option<double?> _temperature =
-        Options.OptionalNumber<double>("--temperature", Options.SettingOf<SamplingOptions>(nameof(SamplingOptions.Temperature)));
-    private readonly Option<double?> _topP =
-        Options.OptionalNumber<double>("--top-p", Options.SettingOf<SamplingOptions>(nameof(SamplingOptions.TopP)));
-    private readonly Option<int?> _topK = Options.OptionalNumber<int>("--top-k",
-        Options.SettingOf<SamplingOptions>(nameof(SamplingOptions.TopK)));
-    private readonly Option<int?> _maxNewTokens =
-        Options.OptionalNumber<int>("--max-new-tokens", Options.SettingOf<SamplingOptions>(nameof(SamplingOptions.MaxNewTokens)));
+    private static readonly SamplingOptions Usual = new();
+
+    private readonly Option<double?> _temperature = Of("--temperature", nameof(Usual.Temperature), Usual.Temperature);
+    private readonly Option<double?> _topP = Of("--top-p", nameof(Usual.TopP), Usual.TopP);
+    private readonly Option<int?> _topK = Of("--top-k", nameof(Usual.TopK), Usual.TopK);
+    private readonly Option<int?> _maxNewTokens = Of("--max-new-tokens", nameof(Usual.MaxNewTokens), Usual.MaxNewTokens);
 
     public Option<ulong> Seed { get; } = CommonOptions.Seed("The seed of all samples and brackets.");
 
@@ -67,6 +65,13 @@ internal sealed class SamplingChoices
         TopK = parse.GetValue(_topK),
         MaxNewTokens = parse.GetValue(_maxNewTokens),
     });
+
+    private static Option<T?> Of<T>(string name, string key, T usual)
+        where T : struct, System.Numerics.INumber<T>
+    {
+        var setting = Options.SettingOf<SamplingOptions>(key);
+        return Options.OptionalNumber<T>(name, setting, $"{setting.Meaning} The default is the run's or the benchmark's, or else {usual}.");
+    }
 }
 
 /// <summary>The options that say what likelihood counts beside the judge; what is left out is as the evaluation of the run's recipe has

@@ -35,23 +35,26 @@ internal static class RunExecutor
         using var shown = pages?.Show(session.Grains, session.Dashboard);
         if (pages is not null && !detach)
             Console.WriteLine($"watch it at {PageKey.Link(pages.Address)}");
-        if ((pages?.Address ?? session.Dashboard) is { } served && !detach && recipe.Stages.Any(s => s.Teacher is { IsPerson: true }))
+        var asksPerson = recipe.Stages.Any(s => s.Teacher is { IsPerson: true });
+        if ((pages?.Address ?? session.Dashboard) is { } served && !detach && asksPerson)
             OfferLabels(PageKey.Link(new Uri(served, $"/runs/{Uri.EscapeDataString(folder.Id)}/label")));
+        else if (cluster?.PageOf($"/runs/{Uri.EscapeDataString(folder.Id)}{(asksPerson ? "/label" : "")}") is { } page)
+            Console.WriteLine($"{(asksPerson ? "label at" : "its page:")} {page}");
         await run.Start(new RunRequest(RecipeFile.Render(recipe), folder.Path));
         if (cluster is null)
         {
             using var stop = new RunStop(run, folder, cancellation);
             var code = await Follow(run, folder, () => RemoteRun.GetStatus(run), CancellationToken.None);
             // An open label page then gets the answers before and after, and keeps showing them.
-            if (code == Succeeded && recipe.Stages.Any(s => s.Teacher is { IsPerson: true }))
+            if (code == Succeeded && asksPerson)
                 await Task.Delay(TimeSpan.FromSeconds(5), cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             return code;
         }
-        // Whatever becomes of this console.
+        // The run continues even if this console exits.
         session.HandOver(true);
         if (!detach)
         {
-            var status = await RunView.Follow(() => cluster.Ask(run.GetStatus), cancellation);
+            var status = await RunView.Follow(() => cluster.AskRun(folder.Id, run.GetStatus), cancellation);
             if (RunView.IsOver(status.State))
             {
                 session.HandOver(false);

@@ -19,7 +19,8 @@ internal static partial class RunPreflight
     /// <param name="named">The recipe's file or name.</param>
     public static void NoteRevision(string named, IEnumerable<string> settings)
     {
-        if (!settings.Any(RevisionKey().IsMatch) && !RevisionKey().IsMatch(File.ReadAllText(ShippedRecipes.Named(named))))
+        if (named != "smoke" && !settings.Any(RevisionKey().IsMatch)
+            && !RevisionKey().IsMatch(File.ReadAllText(ShippedRecipes.Named(named))))
             Notes.Report($"revision {Revisions.Second}, as the recipe names none: --set revision={Revisions.First} repeats a result of "
                 + $"version 0.1.0, revision={Revisions.Latest} takes the newest rules");
     }

@@ -169,6 +169,9 @@ public sealed record PromptOutcome(
     [Id(4)]
     public IReadOnlyList<double?>? Scores { get; init; }
 
+    [Id(5)]
+    internal PromptSpan[]? Timeline { get; init; }
+
     /// <summary>The completion that won the bracket: the answer.</summary>
     public Completion Champion => Completions[Bracket.Champion];
 }

@@ -82,12 +82,11 @@ public static class CommandLineProgram
         for (var parent = command.Parents.OfType<Command>().FirstOrDefault(); parent is not null; parent = parent.Parents.OfType<Command>()
             .FirstOrDefault())
             path = $"{parent.Name} {path}";
-        return word.StartsWith('-')
-            ? $"{word} is not an option of '{path}': known are "
-                + $"{string.Join(", ", command.Options.Where(o => !o.Hidden).Select(o => o.Name).Append(Verbose.Name).Distinct())}"
-            : command.Subcommands.Count > 0
-                ? $"{word} is not a command of '{path}': known are "
-                    + $"{string.Join(", ", command.Subcommands.Where(c => !c.Hidden).Select(c => c.Name))}"
+        List<string> known = word.StartsWith('-')
+            ? [.. command.Options.Where(o => !o.Hidden).Select(o => o.Name).Append(Verbose.Name).Distinct()]
+            : [.. command.Subcommands.Where(c => !c.Hidden).Select(c => c.Name)];
+        return known.Count > 0 ? $"{word} is not {(word.StartsWith('-') ? "an option" : "a command")} of '{path}': "
+                + (Suggestions.For(word, known) is { } meant ? $"did you mean {meant}?" : $"known are {string.Join(", ", known)}")
             : missing is not null && command.Arguments.Count == 0
                 ? $"'{path}' needs {missing.Name}: if {word} is meant for it, write {missing.Name} {word}"
             : $"{word} is more than '{path}' takes: put a text with spaces between quotes, or see '{path} --help'";

@@ -115,6 +115,7 @@ public sealed class SelfJudgeServer : IAsyncDisposable
             Grains = s.GetRequiredService<IGrainFactory>(),
             Dashboard = "/dashboard",
             TakesRuns = !options.IsEmbedded,
+            IsLocalCluster = options.IsSupervised,
         });
         builder.Services.AddOwnMetrics(RunInstruments.MeterName, RequestInstruments.Name, "Microsoft.Orleans");
         if (served is not null)
@@ -222,6 +223,8 @@ public sealed class SelfJudgeServer : IAsyncDisposable
         silo.AddSelfJudgeGrains(options.ModelHost?.Name);
         foreach (var grader in options.Graders)
             silo.AddGrader(grader);
+        if (options.IsSupervised)
+            silo.Services.AddSingleton<IAddedGraders, LocalGraders>();
         silo.AddMonitoring();
         silo.AddDashboard();
         if (Collector.IsNamed)

@@ -58,6 +58,9 @@ public sealed record ServerOptions
     /// <summary>Whether it ends with one command of a console, so that its pages cannot resume runs.</summary>
     public bool IsEmbedded { get; init; }
 
+    /// <summary>Whether it belongs to the cluster of <c>cluster up</c>.</summary>
+    internal bool IsSupervised { get; init; }
+
     /// <summary>Whether to log to the console.</summary>
     public bool LogToConsole { get; init; } = true;
 }

@@ -57,7 +57,10 @@ public sealed class SubmissionTests : IDisposable
         System.IO.File.WriteAllLines(_folder.In("in.jsonl"),
             ["""{"prompt":"a","id":9007199254740993}""", """{"prompt":"b"}""", """{"id":"007","prompt":"c"}"""]);
         var rows = PreferenceFiles.ReadPromptsWithIds(_folder.In("in.jsonl"));
-        var submission = new Submission(Prompts, Model, new(), 2, 1, new(), File) { Ids = [.. rows.Select(r => r.Id)] };
+        var submission = new Submission(Prompts, Model, new(), 2, 1, new(), File)
+        {
+            Rows = [.. rows.Zip(Prompts, (row, prompt) => BatchPrompt.Of(prompt) with { Id = row.Id })],
+        };
         await submission.Run(_cluster.Grains, 0, _ => { }, CancellationToken.None);
         Assert.Equal(["9007199254740993", null, "\"007\""], submission.ReadDone().Select(r => r.Id?.GetRawText()));
     }

@@ -28,6 +28,8 @@ public sealed class LocalClusterTests : IAsyncDisposable
     [InlineData("--devices names 2 devices, which takes --silos 3", "cluster", "up", "--silos", "2", "--devices", "cpu,cpu")]
     [InlineData("--cluster-id and --listen need --redis or --postgres", "cluster", "up", "--cluster-id", "ours")]
     [InlineData("--detach and --out contradict each other", "submit", "p.jsonl", "--detach", "--out", "a.jsonl")]
+    [InlineData("start is not a command of 'selfjudge cluster': did you mean up?", "cluster", "start")]
+    [InlineData("--modle is not an option of 'selfjudge submit': did you mean --model?", "submit", "p.txt", "--modle", "m")]
     [InlineData("--workers 0: must be a whole number from 1 to 1024", "silo", "--workers", "0")]
     public async Task What_cannot_be_done_is_said(string message, params string[] arguments)
     {
@@ -60,12 +62,14 @@ public sealed class LocalClusterTests : IAsyncDisposable
 
         // With the first silo go the membership and all others.
         var before = Processes();
+        await using var watcher = _folder.StartClient("watch", batch[..10]);
+        await watcher.Line("prompts");
         using (var coordinator = System.Diagnostics.Process.GetProcessById(before[1]))
             coordinator.Kill();
         await Until(() => Task.FromResult(State["silos"]!.AsArray().All(silo => (int)silo!["restarts"]! == 1)));
         var reached = SmallRun.NewestCheckpoint(run);
         await Until(() => Task.FromResult(SmallRun.NewestCheckpoint(run) > reached));
-        await Succeed("watch", batch);
+        await watcher.Line($"batch {batch} is completed");
         await Succeed("results", batch, "--out", "fetched.jsonl");
         await Succeed([.. submit, "--out", "direct.jsonl"]);
         Assert.Equal(File.ReadAllLines(_folder["direct.jsonl"]), File.ReadAllLines(_folder["fetched.jsonl"]));
@@ -84,6 +88,33 @@ public sealed class LocalClusterTests : IAsyncDisposable
         Assert.DoesNotContain(before.Union(all), IsRunning);
         // It was made with --out, and is listed all the same.
         Assert.Matches(" run +smoke ", await Succeed("runs"));
+
+        Assert.Matches("(?s)^as last time: --silos=3 .*--simulated-speed=150.*run run goes on", await Succeed("cluster", "up", "--detach"));
+        Assert.StartsWith("run run: running", await Succeed("show", run), StringComparison.Ordinal);
+        Assert.StartsWith("run run is cancelled", await Succeed("cancel", run), StringComparison.Ordinal);
+    }
+
+    [Fact(Explicit = true)]
+    public async Task A_host_leaves_without_any_prompt_being_graded_twice_and_a_frozen_one_is_replaced()
+    {
+        await Succeed("cluster", "up", "--silos", "3", "--detach", "--port", "0", "--simulated-speed", "40");
+        _folder.Write("rewards.py", ["def long(prompts, completions):", "    open('graded', 'a').write(prompts[0] + '\\n')",
+            "    return [len(text) for text in completions]"]);
+        string[] prompts = [.. Enumerable.Range(100, 90).Select(i => $"dog {i}")];
+        await Succeed("submit", _folder.Write("prompts.txt", prompts), "--model", TestData.Path("llama"), "--template", "plain",
+            "--samples", "2", "--max-new-tokens", "6", "--grader", "rewards.py:long", "--detach");
+        await Until(() => Task.FromResult(File.Exists(_folder["graded"])));
+
+        Assert.Equal("host-1 has left the cluster\n", await Succeed("cluster", "remove"));
+
+        Assert.Equal(90, (await Succeed("results", "prompts.txt", "--wait", "--short", "--out", "-")).Count(c => c == '\n'));
+        Assert.Equal(prompts, File.ReadAllLines(_folder["graded"]).Order());
+        Assert.DoesNotContain("host-1", await Succeed("cluster", "status"), StringComparison.Ordinal);
+        await ConsoleProcess.Run("sh", _folder.Path, "-c", $"kill -STOP {Processes()[2]}");
+        await Until(() => Task.FromResult((int)State["silos"]![1]!["restarts"]! == 1));
+        var log = await Succeed("cluster", "logs");
+        Assert.Contains("host-0 ended and is started again: it was frozen", log, StringComparison.Ordinal);
+        Assert.DoesNotContain("Orleans.", log, StringComparison.Ordinal);
     }
 
     [Fact(Explicit = true)]

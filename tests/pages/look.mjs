@@ -20,7 +20,7 @@ export async function look(name, awaited) {
   await page.waitForLoadState();
   if (await page.locator("#live").count()) await page.uncheck("#live");
   await page.evaluate(axe.source);
-  for (const [width, colorScheme] of [[390, "dark"], [390, "light"], [1400, "dark"], [1400, "light"]]) {
+  for (const [width, colorScheme] of [[390, "dark"], [390, "light"], [1280, "dark"], [1280, "light"]]) {
     await page.setViewportSize({ width, height: 1100 });
     await page.emulateMedia({ colorScheme });
     const { violations } = await page.evaluate(() => window.axe.run());

@@ -38,6 +38,13 @@ internal sealed record PromptResult(int Index, string Job, IReadOnlyList<PromptT
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public JsonElement? Id { get; init; }
 
+    /// <summary>Whether the prompt was too long, so that the model did not see its beginning.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool PromptCut { get; init; }
+
+    public static PromptResult Of(string job, BatchPrompt prompt, PromptOutcome outcome) =>
+        Of(job, prompt.ToTurns(), outcome) with { Id = prompt.Id, PromptCut = prompt.IsCut };
+
     public static PromptResult Of(string job, IReadOnlyList<Turn> prompt, PromptOutcome outcome) => new(
         outcome.Index, job, PromptTurn.Of(prompt), outcome.Champion.Text, outcome.Bracket.Champion,
         [.. outcome.Completions.Select((completion, i) => CompletionResult.Of(completion) with { Score = outcome.Scores?[i] })],
@@ -63,7 +70,12 @@ internal sealed record CompletionResult(string Text, ulong Seed, FinishReason Fi
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public double? Score { get; init; }
 
-    public static CompletionResult Of(Completion c) => new(c.Text, c.Seed, c.Finish, c.Ids.Length, c.LogProbs.Sum(p => (double)p));
+    /// <summary>What follows its thoughts; null if it has none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Response { get; init; }
+
+    public static CompletionResult Of(Completion c) =>
+        new(c.Text, c.Seed, c.Finish, c.Ids.Length, c.LogProbs.Sum(p => (double)p)) { Response = c.Answer };
 }
 
 /// <summary>A match between two completions, by index.</summary>

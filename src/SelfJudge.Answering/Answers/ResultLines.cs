@@ -10,25 +10,33 @@ internal static class ResultLines
     /// <param name="parse">Is given each line's place, from 0, and its text.</param>
     /// <param name="summary">How a last line begins that sums the others up. It is removed too, since it will be written anew.</param>
     /// <exception cref="UserError">The file ends in something that is no beginning of such a line.</exception>
-    public static IEnumerable<T> Read<T>(string file, string beginning, Func<int, string, T> parse, string? summary = null)
+    public static IEnumerable<T> Read<T>(string file, string beginning, Func<int, string, T> parse, string? summary = null) =>
+        Read(file, () => beginning, isCsv: false, summary).Select((line, place) => parse(place, line));
+
+    /// <summary>The same for lines that begin differently.</summary>
+    /// <param name="beginning">How the line behind those that were read would begin; null if there can be none.</param>
+    /// <param name="isCsv">Whether a line break between quotes is part of its line.</param>
+    public static IEnumerable<string> Read(string file, Func<string?> beginning, bool isCsv, string? summary = null)
     {
         if (!File.Exists(file))
             yield break;
         using var line = new MemoryStream();
         string Text() => Encoding.UTF8.GetString(line.GetBuffer(), 0, (int)line.Length).TrimStart('\uFEFF');
         var count = 0;
+        var isQuoted = false;
         using (var stream = File.OpenRead(file))
-            for (int next; (next = stream.ReadByte()) >= 0;)
-                if (next != '\n' || stream.Position == stream.Length && line.Length > 0 && Begins(Text(), summary))
+            for (int next; (next = stream.ReadByte()) >= 0; isQuoted ^= isCsv && next == '"')
+                if (next != '\n' || isQuoted || stream.Position == stream.Length && line.Length > 0 && Begins(Text(), summary))
                     line.WriteByte((byte)next);
                 else if (line.Length > 0)
                 {
-                    yield return parse(count++, Text());
+                    count++;
+                    yield return Text();
                     line.SetLength(0);
                 }
         if (line.Length == 0)
             yield break;
-        if (!Begins(Text(), beginning) && !Begins(Text(), summary))
+        if (!Begins(Text().TrimEnd('\uFFFD'), beginning()) && !Begins(Text(), summary))
             throw new UserError($"{file}:{count + 1}: no line that this command writes; name another file with --out");
         using var cut = File.OpenWrite(file);
         cut.SetLength(cut.Length - line.Length);

@@ -17,6 +17,9 @@ internal sealed class ResumableJob<TRow>(string file, Func<TRow, string> lineOf,
     /// <inheritdoc cref="WorkWindow.IsOrdered"/>
     public required bool IsOrdered { get; init; }
 
+    /// <summary>Where the rows go, if the caller has opened that.</summary>
+    public TextWriter? Output { get; init; }
+
     /// <param name="places">The rows to make.</param>
     /// <param name="make">Makes the row of a place. It must end when it is cancelled, because the job waits for it.</param>
     /// <param name="written">Is given each row once it is in the file, never two at a time.</param>
@@ -24,13 +27,13 @@ internal sealed class ResumableJob<TRow>(string file, Func<TRow, string> lineOf,
     public async Task Run(IEnumerable<int> places, Func<int, CancellationToken, Task<TRow>> make, Action<TRow> written,
         CancellationToken cancellation)
     {
-        await using var lines = ResultLines.Append(file);
+        await using var own = Output is null ? ResultLines.Append(file) : null;
         var window = new WorkWindow { AtOnce = AtOnce, AtFirst = AtFirst, IsOrdered = IsOrdered };
         await window.Run(places.ToList().ToAsyncEnumerable(), (place, stop) => Make(place, make, stop), Write, cancellation);
 
         async Task Write(TRow row)
         {
-            await lines.WriteLineAsync(lineOf(row));
+            await (Output ?? own!).WriteLineAsync(lineOf(row));
             written(row);
         }
     }

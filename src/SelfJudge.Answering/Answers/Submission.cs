@@ -24,15 +24,33 @@ internal sealed class Submission(IReadOnlyList<IReadOnlyList<Turn>> prompts, Sub
     /// <summary>What stands in its place in lines that the first release wrote.</summary>
     public string? FirstReleaseJob => _answerer.FirstReleaseJob();
 
-    /// <summary>The ids that the user gave to prompts, in their order; empty where there are none.</summary>
-    public IReadOnlyList<JsonElement?> Ids { get; init; } = [];
+    /// <summary>The same prompts with what their file says of them; empty if there is no file.</summary>
+    public IReadOnlyList<BatchPrompt> Rows { get; init; } = [];
+
+    public AnswerFile Answers { get; init; } = new(output, AnswerForm.Full, []);
+
+    /// <summary>Gets the answers in place of the file.</summary>
+    public TextWriter? Stream { get; init; }
+
+    /// <summary>How many answers the file holds already, in any form.</summary>
+    /// <exception cref="UserError">The file belongs to another submission, or is damaged.</exception>
+    public int CountDone()
+    {
+        if (Answers.Form == AnswerForm.Full)
+            return StreamDone().Count();
+        var done = 0;
+        foreach (var line in Answers.Lines(() => done < Rows.Count ? Answers.Before(Rows[done]) : null))
+            if (done++ == Rows.Count || !Answers.IsAnswer(line, Rows[done - 1], Job))
+                throw new UserError($"{output}: row {done} has another prompt, model or setting; name another file with --out");
+        return done;
+    }
 
     /// <summary>Results that the output file holds already. A last line cut short is cut off.</summary>
     /// <exception cref="UserError">The file belongs to another submission, or is damaged.</exception>
     public IReadOnlyList<PromptResult> ReadDone() => [.. StreamDone()];
 
     /// <summary>The same, one at a time.</summary>
-    public IEnumerable<PromptResult> StreamDone() => ResultLines.Read(output, PromptResult.Beginning, Check);
+    public IEnumerable<PromptResult> StreamDone() => Answers.Lines(() => PromptResult.Beginning).Select((line, i) => Check(i, line));
 
     /// <summary>Does what is left, and hands each result on once it is in the file.</summary>
     /// <exception cref="UserError">The file cannot be written, the cluster has no model host, or a prompt failed.</exception>
@@ -40,9 +58,12 @@ internal sealed class Submission(IReadOnlyList<IReadOnlyList<Turn>> prompts, Sub
     {
         using var client = _answerer.Client(grains);
         await client.Open();
-        var job = new ResumableJob<PromptResult>(output, result => result.ToJson(), (index, reason) =>
-            $"prompt {index} failed: {reason}\nthe {index} before it are in {output}; run the same command to continue")
+        await using var file = Stream is null ? Answers.Append() : null;
+        var job = new ResumableJob<PromptResult>(output, result => Answers.LineOf(RowAt(result.Index), result), (index, reason) =>
+            $"prompt {index} failed: {reason}"
+            + (file is null ? "" : $"\nthe {index} before it are in {output}; run the same command to continue"))
         {
+            Output = Stream ?? file,
             AtFirst = FirstWindow,
             AtOnce = Window,
             IsOrdered = true,
@@ -52,9 +73,11 @@ internal sealed class Submission(IReadOnlyList<IReadOnlyList<Turn>> prompts, Sub
         async Task<PromptResult> Answer(int index, CancellationToken stop)
         {
             var outcome = await _answerer.Play(client, index, prompts[index], stop);
-            return PromptResult.Of(Job, prompts[index], outcome) with { Id = Ids.ElementAtOrDefault(index) };
+            return PromptResult.Of(Job, RowAt(index), outcome);
         }
     }
+
+    private BatchPrompt RowAt(int index) => Rows.ElementAtOrDefault(index) ?? BatchPrompt.Of(prompts[index]);
 
     private PromptResult Check(int index, string line)
     {

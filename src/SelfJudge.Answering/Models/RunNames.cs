@@ -59,12 +59,16 @@ internal static class RunNames
     /// <summary>As <see cref="Find"/>, or else the one run of that name or id that this user has started anywhere.</summary>
     /// <exception cref="UserError">There is no such run, or there are several.</exception>
     public static RunFolder FindAnywhere(string run) => TryFind(run)
-        ?? KnownRuns.Noted().Where(folder => folder.Name == run || folder.Id == run).ToList() switch
+        ?? KnownRuns.Noted().Where(folder => folder.Name == run || Abbreviates(run, folder.Id, folder.Name)).ToList() switch
         {
             [] => Find(run),
             [var only] => only,
             var all => throw new UserError($"several runs are called '{run}': name {string.Join(" or ", all.Select(f => f.Path))}"),
         };
+
+    /// <summary>Whether a text is a run's id, or a beginning of it that goes beyond the run's name.</summary>
+    public static bool Abbreviates(string text, string id, string name) =>
+        text == id || text.Length > name.Length + 1 && id.StartsWith(text, StringComparison.Ordinal);
 
     /// <summary>Every run under <c>runs/</c>.</summary>
     public static IEnumerable<string> All() => !Directory.Exists(Root) ? [] :

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 using SelfJudge.Abstractions;
 using SelfJudge.Answering.Models;
@@ -97,7 +98,7 @@ internal sealed class ModelClient(IGrainFactory grains, SubmittedModel model, bo
     /// <param name="key">Names the grain. Callers that use one key at the same time share the work.</param>
     /// <param name="index">The prompt's place in its batch.</param>
     public Task<PromptOutcome> Best(string key, int index, IReadOnlyList<Turn> prompt, int samples, ulong seed, SamplingOptions sampling,
-        CancellationToken cancellation) => AskJudge((host, probe) => grains.GetGrain<IPromptGrain>(key).Play(new PromptRequest
+        CancellationToken cancellation) => AskPromptGrain(key, (host, probe) => new PromptRequest
         {
             Index = index,
             Turns = prompt,
@@ -113,7 +114,7 @@ internal sealed class ModelClient(IGrainFactory grains, SubmittedModel model, bo
             Scoring = new Scoring(Scorer.None) { Probe = probe },
             Steering = model.Steering,
             Stop = [.. model.Stop],
-        }, cancellation), cancellation);
+        }, cancellation);
 
     /// <summary>Plays the tournament of a dialogue's whole samples, with the likelihood prior of the model's run.</summary>
     /// <param name="watch">Is shown the bracket now and then while it is played.</param>
@@ -182,6 +183,22 @@ internal sealed class ModelClient(IGrainFactory grains, SubmittedModel model, bo
     private async Task<IReadOnlyList<double>?> Priors(IReadOnlyList<ReplyEnd> samples, CancellationToken cancellation) =>
         samples.Count == 1 || Prior is not { } prior ? null
         : await prior.Weigh([.. samples.Select(s => (s.Ids, s.LogProb))], asked => LogProbs(asked, cancellation));
+
+    // The timeline gets the attempts that came to nothing. One that a later call has joined is not among them.
+    private async Task<PromptOutcome> AskPromptGrain(string key, Func<string, Probe?, PromptRequest> request,
+        CancellationToken cancellation)
+    {
+        var attempts = new ConcurrentQueue<(string Host, DateTimeOffset At)>();
+        var outcome = await AskJudge((host, probe) =>
+        {
+            attempts.Enqueue((host, TimeProvider.System.GetUtcNow()));
+            return grains.GetGrain<IPromptGrain>(key).Play(request(host, probe), cancellation);
+        }, cancellation);
+        if (outcome.Timeline is not [var first, ..] spans)
+            return outcome;
+        var lost = attempts.Zip(attempts.Skip(1), (one, next) => new PromptSpan(PromptSpan.Interrupted, one.Host, one.At, next.At));
+        return outcome with { Timeline = [.. lost.Where(attempt => attempt.Ended <= first.Began), .. spans] };
+    }
 
     private async Task<T> AskJudge<T>(Func<string, Probe?, Task<T>> question, CancellationToken cancellation)
     {

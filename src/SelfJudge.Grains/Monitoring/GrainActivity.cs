@@ -34,6 +34,9 @@ internal sealed class GrainActivity(TimeProvider time)
     private readonly ConcurrentDictionary<string, LastMinute> _jobs = [];
     private readonly ConcurrentQueue<ClusterEvent> _events = [];
 
+    /// <summary>Gets a line for each event that only this silo has seen.</summary>
+    public event Action<string>? Happened;
+
     public enum Made { Prompts, Samples, Matches, Triplets, Steps }
 
     public PromptCell[] Prompts => [.. _prompts.Values];
@@ -85,6 +88,8 @@ internal sealed class GrainActivity(TimeProvider time)
     public void Tell(EventLevel level, string title, string detail, string? id = null)
     {
         _events.Enqueue(new ClusterEvent(id ?? $"{Guid.NewGuid():N}", time.GetUtcNow(), level, title, detail));
+        if (id is null)
+            Happened?.Invoke($"{title}{(detail.Length > 0 ? ": " : "")}{detail}".ReplaceLineEndings(" "));
         while (_events.Count > EventsKept)
             _events.TryDequeue(out _);
     }

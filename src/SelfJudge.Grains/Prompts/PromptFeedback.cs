@@ -18,6 +18,9 @@ internal sealed class PromptFeedback(IGrainFactory grains, string key, PromptReq
     private readonly Cohort? _cohort = request.Cohort?.For("judge");
     private IJudge _judge = new RemoteJudge(grains, request.JudgeHost, request.JudgeModel, request.JudgeTemplates);
 
+    /// <summary>The rounds of its tournament; null if the samples were scored instead.</summary>
+    public List<PromptSpan>? Rounds { get; private set; }
+
     private string Prompt => request.Turns[^1].Content;
 
     private PromptScores Scores => field ??= new(grains, request, sampled, _candidates, cancellation);
@@ -89,7 +92,7 @@ internal sealed class PromptFeedback(IGrainFactory grains, string key, PromptReq
 
     private Task<Bracket> Tournament(TripletPattern pattern, IReadOnlyList<double>? priors) => _judge is GivenGrades
         ? JudgeFeedback.Tournament(MatchesOf(priors), BracketSeed, pattern, request.Revision, null, cancellation)
-        : grains.GetGrain<ITournamentGrain>(key).Play(new TournamentRequest
+        : PlayInGrain(new TournamentRequest
         {
             JudgeHost = request.JudgeHost,
             JudgeModel = request.JudgeModel,
@@ -105,7 +108,13 @@ internal sealed class PromptFeedback(IGrainFactory grains, string key, PromptReq
             Sampled = request.JudgeIsReference && !Scores.HasThoughts ? [.. sampled.Completions.Select(IdsOf)] : null,
             Unanswered = _unanswered,
             Probe = request.Scoring?.Probe,
-        }, cancellation);
+        });
+
+    private async Task<Bracket> PlayInGrain(TournamentRequest tournament)
+    {
+        (var bracket, Rounds) = await grains.GetGrain<ITimedTournamentGrain>(key).PlayTimed(tournament, cancellation);
+        return bracket;
+    }
 
     private async Task<IReadOnlyList<double>?> Priors() => request.Prior is not { } prior ? null
         : await prior.Weigh([.. sampled.Completions.Select(c => (IdsOf(c), c.LogProbs.Sum(p => (double)p)))],

@@ -115,20 +115,25 @@ public sealed partial class PromptGrain(PromptGrainOptions options, Serializer s
     {
         var job = GrainActivity.JobOf(Key);
         _wait = PromptWait.Samples;
+        var time = ServiceProvider.GetRequiredService<TimeProvider>();
+        var began = time.GetUtcNow();
         var sampled = await Sample(request, cancellation);
+        var sampling = new PromptSpan("Sampled", request.PolicyHost, began, time.GetUtcNow());
         var view = new PromptView(request.Training?.Step ?? 0, request.Index, request.Turns, sampled.Completions, null);
         _wait = PromptWait.Judge;
-        _latest = view;
+        _latest = view with { Timeline = [sampling] };
         Activity?.Count(job, GrainActivity.Made.Samples, sampled.Completions.Count);
         Activity?.Enter(Key, PromptPhase.Judging);
-        var compared = await new PromptFeedback(GrainFactory, Key, request, sampled, cancellation).Get();
+        var feedback = new PromptFeedback(GrainFactory, Key, request, sampled, cancellation);
+        var compared = await feedback.Get();
+        PromptSpan[] timeline = [sampling, .. feedback.Rounds ?? [new("Scored", request.JudgeHost, sampling.Ended, time.GetUtcNow())]];
         _wait = PromptWait.Trainer;
         Activity?.Count(job, GrainActivity.Made.Prompts);
         Activity?.Count(job, GrainActivity.Made.Matches, compared.Verdicts.Count);
         Activity?.Count(job, GrainActivity.Made.Triplets, request.Training is null ? 0 : compared.Triplets.Count);
         Activity?.Enter(Key, PromptPhase.Delivered);
         var played = request.Feedback == FeedbackKind.Tournament ? compared.Bracket : null;
-        _latest = view with { Bracket = played };
+        _latest = view with { Bracket = played, Timeline = timeline };
         if (request.Training is { } training)
         {
             var batch = new TripletBatch
@@ -161,6 +166,7 @@ public sealed partial class PromptGrain(PromptGrainOptions options, Serializer s
         return new PromptOutcome(request.Index, sampled.Completions, compared.Bracket, compared.Priors)
         {
             Scores = compared.Scores?.Totals.ToList(),
+            Timeline = timeline,
         };
     }
 

@@ -11,7 +11,12 @@ public enum PromptWait { Nothing, Samples, Judge, Trainer }
 /// <param name="Bracket">The bracket as played so far; null if the method plays none.</param>
 [GenerateSerializer, Immutable, Alias("sj.PromptView")]
 public sealed record PromptView([property: Id(0)] int Step, [property: Id(1)] int Index, [property: Id(2)] IReadOnlyList<Turn> Turns,
-    [property: Id(3)] IReadOnlyList<Completion> Completions, [property: Id(4)] Bracket? Bracket);
+    [property: Id(3)] IReadOnlyList<Completion> Completions, [property: Id(4)] Bracket? Bracket)
+{
+    /// <summary>What has been done for it so far.</summary>
+    [Id(5)]
+    internal PromptSpan[]? Timeline { get; init; }
+}
 
 /// <summary>
 /// Lets viewers watch a prompt grain in training. The grain only keeps data that it has anyway, so an unwatched run does no extra work.
@@ -34,4 +39,12 @@ public interface IWatchedTournamentGrain : IGrainWithStringKey
     /// <summary>The bracket that it is playing; null between two brackets.</summary>
     [Alias("GetPlaying")]
     Task<Bracket?> GetPlaying();
+}
+
+/// <summary>A tournament grain that also tells when it played each round.</summary>
+[Alias("sj.ITimedTournamentGrain")]
+internal interface ITimedTournamentGrain : IGrainWithStringKey
+{
+    [Alias("PlayTimed"), ResponseTimeout(LongCalls.Limit)]
+    Task<(Bracket Bracket, List<PromptSpan> Rounds)> PlayTimed(TournamentRequest request, CancellationToken cancellation);
 }

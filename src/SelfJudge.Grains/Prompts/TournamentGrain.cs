@@ -13,14 +13,20 @@ namespace SelfJudge.Grains.Prompts;
 /// activation plays the brackets of the same place in the batch step after step, because activating a grain costs more than the playing.
 /// </summary>
 [Reentrant, GrainType("tournament")]
-public sealed class TournamentGrain : Grain, ITournamentGrain, IWatchedTournamentGrain
+public sealed class TournamentGrain : Grain, ITournamentGrain, IWatchedTournamentGrain, ITimedTournamentGrain
 {
     private Bracket? _playing;
 
     public Task<Bracket?> GetPlaying() => Task.FromResult(_playing);
 
-    public async Task<Bracket> Play(TournamentRequest request, CancellationToken cancellation)
+    public async Task<Bracket> Play(TournamentRequest request, CancellationToken cancellation) =>
+        (await ((ITimedTournamentGrain)this).PlayTimed(request, cancellation)).Bracket;
+
+    async Task<(Bracket Bracket, List<PromptSpan> Rounds)> ITimedTournamentGrain.PlayTimed(TournamentRequest request,
+        CancellationToken cancellation)
     {
+        var time = ServiceProvider.GetRequiredService<TimeProvider>();
+        var starts = new List<DateTimeOffset>();
         var matches = new Matches(new RemoteJudge(GrainFactory, request.JudgeHost, request.JudgeModel, request.Templates, request.Probe),
             CompareRequest.CandidatesOf(request.Turns, request.Responses, request.Sampled), request.Priors, request.Cohort)
         {
@@ -30,7 +36,9 @@ public sealed class TournamentGrain : Grain, ITournamentGrain, IWatchedTournamen
         var activity = ServiceProvider.GetService<GrainActivity>();
         try
         {
-            return await JudgeFeedback.Tournament(matches, request.Seed, request.Pattern, request.Revision, Show, cancellation);
+            var bracket = await JudgeFeedback.Tournament(matches, request.Seed, request.Pattern, request.Revision, Show, cancellation);
+            return (bracket, [.. starts.Select((began, i) => new PromptSpan(i < bracket.Round ? $"Round {i + 1} judged" : "Further pairs",
+                request.JudgeHost, began, i + 1 < starts.Count ? starts[i + 1] : time.GetUtcNow()))]);
         }
         finally
         {
@@ -42,6 +50,7 @@ public sealed class TournamentGrain : Grain, ITournamentGrain, IWatchedTournamen
 
         void Show(Bracket playing)
         {
+            starts.Add(time.GetUtcNow());
             _playing = playing;
             activity?.Play(key, playing.Round + 1);
         }

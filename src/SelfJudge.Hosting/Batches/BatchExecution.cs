@@ -1,3 +1,4 @@
+using SelfJudge.Abstractions;
 using SelfJudge.Answering;
 using SelfJudge.Answering.Answers;
 using SelfJudge.Grains.Monitoring;
@@ -22,14 +23,27 @@ internal sealed class BatchExecution(string id, string input, BatchPlan plan, Ba
 {
     public const int AtOnce = 128;
 
-    private const int AtFirst = 16;
+    private const int AtFirst = 16, MostTallied = 1000;
 
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
+    private readonly int _first = before.Done;
     private readonly CancellationTokenSource _stop = new();
     private readonly LastMinute _answered = new(1, time);
 
     public BatchProgress Progress { get; private set; } = before;
+
+    /// <summary>Of the first results, which are enough to know the judge.</summary>
+    public AnswerTally Tally { get; init; } = new();
+
+    /// <summary>Describes the silos that have just left the cluster.</summary>
+    public Func<string?> LeftLately { get; init; } = () => null;
+
+    /// <summary>Whether it takes the place of an execution that ended with its silo.</summary>
+    public bool TakesOver { get; init; }
+
+    /// <summary>No further prompt begins before this time.</summary>
+    public DateTimeOffset PausedUntil { get; set; }
 
     public double PromptsPerSecond => _answered.Rate(0);
 
@@ -47,8 +61,10 @@ internal sealed class BatchExecution(string id, string input, BatchPlan plan, Ba
         while (true)
             try
             {
-                await AnswerRest(cancellation);
-                return;
+                if (time.GetUtcNow() >= PausedUntil && await AnswerRest(cancellation))
+                    return;
+                Awaited = "waiting for a model host to leave";
+                await Task.Delay(Pause, time, cancellation);
             }
             catch (Exception e) when (IsPassing(e) || cancellation.IsCancellationRequested)
             {
@@ -61,15 +77,18 @@ internal sealed class BatchExecution(string id, string input, BatchPlan plan, Ba
     public static bool IsPassing(Exception e) => e is NoModelHostException or OrleansException or TimeoutException
         or Modeling.Hosting.UnknownModelException or Modeling.Hosting.HostBusyException or System.Data.Common.DbException;
 
-    private async Task AnswerRest(CancellationToken cancellation)
+    // False if it was paused. The prompts that had begun are finished in either case.
+    private async Task<bool> AnswerRest(CancellationToken cancellation)
     {
         plan.CheckModels();
         using IBatchWork work = plan.Endpoint is null ? new PromptWork(id, plan, grains) : new RequestWork(id, plan, grains, time);
         await work.Open().WaitAsync(cancellation);
         Awaited = null;
         var window = new WorkWindow { AtFirst = AtFirst, AtOnce = AtOnce, IsOrdered = true };
-        await window.Run(grains.ReadLines(input).Index().Skip(Progress.Done), (line, stop) => Answer(work, line.Index, line.Item, stop),
-            Count, cancellation);
+        var goesOn = true;
+        await window.Run(grains.ReadLines(input).Index().Skip(Progress.Done).TakeWhile(_ => goesOn = time.GetUtcNow() >= PausedUntil),
+            (line, stop) => Answer(work, line.Index, line.Item, stop), Count, cancellation);
+        return goesOn;
     }
 
     private async Task<StoredLines> Answer(IBatchWork work, int index, string line, CancellationToken cancellation)
@@ -86,12 +105,27 @@ internal sealed class BatchExecution(string id, string input, BatchPlan plan, Ba
             throw new UserError($"prompt {index} failed: {e.Message}");
         }
         _answered.Add(0);
+        result.Timeline = result.Timeline is { } spans ? [.. Explained(spans, index)] : null;
         return await records.Add(id, index, result);
     }
 
-    private Task Count(StoredLines result)
+    private IEnumerable<PromptSpan> Explained(PromptSpan[] spans, int index)
     {
+        if (TakesOver && index < _first + AtOnce)
+            yield return new PromptSpan($"The batch went on after {LeftLately() ?? "its silo"} ended", "", spans[0].Began, spans[0].Began);
+        foreach (var span in spans)
+            yield return span.What != PromptSpan.Interrupted ? span
+                : span with { What = $"{span.What}, and repeated after {(LeftLately() is { } silo ? $"{silo} ended" : "a call failed")}" };
+        var now = time.GetUtcNow();
+        yield return new PromptSpan("Delivered", "", now, now);
+    }
+
+    private async Task Count(StoredLines result)
+    {
+        if (result.Timeline is not null && Math.Max(Tally.Prompts, Tally.Judged) < MostTallied)
+            Tally.Add(PromptResult.FromJson(result.Lines[0]));
         Progress = new BatchProgress(Progress.Done + 1, Progress.Failed + (result.HasFailed ? 1 : 0));
-        return Task.CompletedTask;
+        if (plan.Endpoint is null && Progress.Done % AnswerIndex.BlockSize == 0)
+            await new AnswerIndex(id, records).Block(Progress.Done / AnswerIndex.BlockSize - 1);
     }
 }

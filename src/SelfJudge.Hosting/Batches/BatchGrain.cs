@@ -1,10 +1,13 @@
+using System.Text.Json;
 using Microsoft.Extensions.Logging;
 using Orleans.Concurrency;
 using SelfJudge.Abstractions;
 using SelfJudge.Answering;
+using SelfJudge.Answering.Answers;
 using SelfJudge.Grains.Monitoring;
 using SelfJudge.Grains.Runs;
 using SelfJudge.Runs.Folders;
+using SelfJudge.Runs.Reporting;
 
 namespace SelfJudge.Hosting;
 
@@ -14,20 +17,23 @@ namespace SelfJudge.Hosting;
 /// </summary>
 [Reentrant, GrainType("batch")]
 internal sealed partial class BatchGrain([PersistentState("batch")] IPersistentState<BatchState> state, RecordStore records,
-    GrainActivity activity, TimeProvider time, ILogger<BatchGrain> logger, CallersRoots? roots = null) : Grain, IBatchGrain, IDisposable
+    GrainActivity activity, SiloWatch silos, TimeProvider time, ILogger<BatchGrain> logger, CallersRoots? roots = null)
+    : Grain, IBatchGrain, IDisposable
 {
     private const int MessageCharacters = 1 << 20;
 
-    private static readonly TimeSpan SavePeriod = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan SavePeriod = TimeSpan.FromSeconds(5), LongestSearch = TimeSpan.FromSeconds(10);
 
     private BatchExecution? _execution;
     private Task _writing = Task.CompletedTask;
-    private bool _isDeactivated;
+    private bool _isDeactivated, _hasBegunHere;
 
     private string Id => this.GetPrimaryKeyString();
     private BatchState Batch => state.State;
     private BatchRequest Request => Batch.Request ?? throw new KeyNotFoundException($"there is no batch {Id}");
     private BatchPlan Plan => field ??= BatchPlan.FromJson(Request.Plan);
+    private AnswerTally Tally => field ??= JsonSerializer.Deserialize<AnswerTally>(Batch.Tally ?? "{}")!;
+
     private IBatchListGrain List => GrainFactory.GetGrain<IBatchListGrain>(0);
 
     public async Task Start(BatchRequest request)
@@ -58,7 +64,27 @@ internal sealed partial class BatchGrain([PersistentState("batch")] IPersistentS
         var progress = _execution?.Progress ?? new BatchProgress(Batch.Done, Batch.Failed);
         return Batch.Request is not { } request ? null : new BatchStatus(Id, request.Input, request.Description, Plan.Endpoint,
             Plan.Metadata, Batch.State, progress.Done, progress.Failed, Batch.Created, Batch.Ended, _execution?.PromptsPerSecond ?? 0,
-            _execution?.Awaited ?? Batch.Message);
+            _execution?.Awaited ?? Batch.Message)
+        {
+            Warning = Tally.Warning(),
+            Summary = Tally.Prompts == 0 ? null
+                : (Tally.Prompts < progress.Done ? $"of {Tally.Prompts} early answers:\n" : "") + string.Join('\n', Tally.Lines()),
+        };
+    }
+
+    public Task<bool> Pause(TimeSpan length)
+    {
+        _execution?.PausedUntil = time.GetUtcNow() + length;
+        return Task.FromResult(_execution is not { Awaited: null });
+    }
+
+    public Task<string> GetPlan() => Task.FromResult(Request.Plan);
+
+    public async Task<(int[] Found, int Next)> Search(string text, int from, int most)
+    {
+        using var enough = new CancellationTokenSource(LongestSearch, time);
+        var done = _execution?.Progress.Done ?? Batch.Done;
+        return await Task.Run(() => new AnswerIndex(Id, records).Search(text, from, done, most, enough.Token));
     }
 
     public async Task<StoredLines[]> Results(int from, int most)
@@ -81,6 +107,7 @@ internal sealed partial class BatchGrain([PersistentState("batch")] IPersistentS
         // Results beyond those that are counted may have been stored too.
         for (var index = 0; index < Math.Min(input.Lines, Batch.Done + BatchExecution.AtOnce); index++)
             await records.Remove(Id, index);
+        await new AnswerIndex(Id, records).Remove(Batch.Done + BatchExecution.AtOnce);
         // A file that was uploaded over HTTP is its owner's, and may serve other batches.
         if (Plan.Endpoint is null)
             await GrainFactory.GetGrain<IStoredFileGrain>(input.Id).Delete();
@@ -101,12 +128,13 @@ internal sealed partial class BatchGrain([PersistentState("batch")] IPersistentS
     private async Task Begin(string what)
     {
         Batch.State = RunState.Running;
+        _hasBegunHere = true;
         Batch.Message = null;
         Batch.Ended = null;
         // Listed first: only a listed batch is looked after when its silo dies.
         await List.Set(Id, isRunning: true);
         await Save();
-        Tell(EventLevel.Note, what, $"{Request.Input.Lines:N0} prompts, {Request.Description}");
+        Tell(EventLevel.Note, what, $"{Amounts.Count(Request.Input.Lines, "prompt")}, {Request.Description}");
         await GoOn();
     }
 
@@ -119,7 +147,12 @@ internal sealed partial class BatchGrain([PersistentState("batch")] IPersistentS
         else if (Batch.State == RunState.Running)
         {
             _execution = new BatchExecution(Id, Request.Input.Id, Plan, new BatchProgress(Batch.Done, Batch.Failed), GrainFactory, records,
-                time);
+                time)
+            {
+                Tally = Tally,
+                LeftLately = silos.LeftLately,
+                TakesOver = !_hasBegunHere,
+            };
             Execute(_execution).Ignore();
         }
     }
@@ -171,6 +204,7 @@ internal sealed partial class BatchGrain([PersistentState("batch")] IPersistentS
     // Calls interleave, and storage would refuse the second of two concurrent writes.
     private Task Save()
     {
+        Batch.Tally = JsonSerializer.Serialize(Tally);
         return _writing = After(_writing);
 
         async Task After(Task earlier)
@@ -201,4 +235,8 @@ internal sealed class BatchState
     public DateTimeOffset? Ended { get; set; }
     [Id(6)]
     public string? Message { get; set; }
+
+    /// <summary>An <see cref="AnswerTally"/> as JSON.</summary>
+    [Id(7)]
+    public string? Tally { get; set; }
 }

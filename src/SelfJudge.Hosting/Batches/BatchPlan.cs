@@ -56,6 +56,8 @@ internal sealed record BatchPlan(IReadOnlyList<BatchModel> Models, Dictionary<st
         }
     }
 
+    public bool HasSameModels() => Fingerprints.All(model => Directory.Exists(model.Key) && ModelFingerprint.Of(model.Key) == model.Value);
+
     private static IEnumerable<ModelReference> PartsOf(IEnumerable<BatchModel> models) => models.SelectMany(m =>
         m.Model.Chain.Concat(m.Model.Prior.IsUsed ? m.Model.Reference : []).Concat(m.Model.Reader is { } reader ? [reader] : []));
 }

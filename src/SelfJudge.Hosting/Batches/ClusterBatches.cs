@@ -1,9 +1,47 @@
+using SelfJudge.Answering;
+using SelfJudge.Answering.Answers;
+using SelfJudge.Answering.Models;
+
 namespace SelfJudge.Hosting;
 
-/// <summary>Finds and reads a cluster's batches.</summary>
+/// <summary>Starts, finds and reads a cluster's batches.</summary>
 internal static class ClusterBatches
 {
     private const int ResultsAtOnce = 256;
+
+    /// <summary>Stores prompts that have been checked, and begins their batch. Returns its id.</summary>
+    /// <param name="count">How many the check found.</param>
+    public static async Task<string> StartBatch(this IGrainFactory grains, PromptFile prompts, int count, BatchPlan plan, string owner,
+        DateTimeOffset now, CancellationToken cancellation)
+    {
+        var (name, model, samples) = plan.Models.Single();
+        var input = await grains.Upload(NamedModel.ShortName(prompts.Name), owner, now,
+            prompts.Read(model).Select(prompt => prompt.ToJson()).ToAsyncEnumerable(), cancellation);
+        try
+        {
+            if (input.Lines != count)
+                throw new UserError($"{prompts.Name} changed while it was read: submit it again");
+            var id = JobIds.NewBatch();
+            await grains.GetGrain<IBatchGrain>(id).Start(new BatchRequest(input, $"best of {samples} by {name}", plan.ToJson()));
+            return id;
+        }
+        catch (Exception e) when (e is UserError or UnauthorizedAccessException)
+        {
+            await grains.GetGrain<IStoredFileGrain>(input.Id).Delete();
+            throw;
+        }
+    }
+
+    public static async Task<BatchPlan> PlanOf(this IGrainFactory grains, BatchStatus batch) =>
+        BatchPlan.FromJson(await grains.GetGrain<IBatchGrain>(batch.Id).GetPlan());
+
+    public static IAsyncEnumerable<BatchPrompt> PromptsOf(this IGrainFactory grains, BatchStatus batch) =>
+        grains.ReadLines(batch.Input.Id).Select(BatchPrompt.FromJson);
+
+    /// <summary>The results as lines of a file.</summary>
+    public static IAsyncEnumerable<string> LinesOf(this IGrainFactory grains, BatchStatus batch, AnswerFile file) =>
+        file.Form == AnswerForm.Full ? grains.ResultsOf(batch).Select(result => result.Lines[0]) : grains.ResultsOf(batch)
+            .Zip(grains.PromptsOf(batch), (result, prompt) => file.LineOf(prompt, PromptResult.FromJson(result.Lines[0])));
 
     /// <summary>Newest first.</summary>
     public static async Task<BatchStatus[]> AllBatches(this IGrainFactory grains) =>

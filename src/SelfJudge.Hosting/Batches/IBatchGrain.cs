@@ -16,6 +16,14 @@ internal sealed record BatchRequest(StoredFile Input, string Description, string
 internal sealed record BatchStatus(string Id, StoredFile Input, string Description, string? Endpoint, Dictionary<string, string>? Metadata,
     RunState State, int Done, int Failed, DateTimeOffset Created, DateTimeOffset? Ended, double PromptsPerSecond, string? Message)
 {
+    /// <summary>Why its judge is no better than a coin; null if nothing says so.</summary>
+    [Id(0)]
+    public string? Warning { get; init; }
+
+    /// <summary>Figures of its first answers and of their judge, a line each.</summary>
+    [Id(1)]
+    public string? Summary { get; init; }
+
     public string Name => Input.Name;
 
     public int Total => Input.Lines;
@@ -48,6 +56,18 @@ internal interface IBatchGrain : IGrainWithStringKey
     /// <summary>The results from a place on, as many as one message should hold. It ends before the first that is missing.</summary>
     [Alias("Results")]
     Task<StoredLines[]> Results(int from, int most);
+
+    /// <summary>Lets no further prompt begin for some time. Returns whether none is under way any more.</summary>
+    [Alias("Pause")]
+    Task<bool> Pause(TimeSpan length);
+
+    /// <summary>Its <see cref="BatchPlan"/> as JSON.</summary>
+    [Alias("GetPlan")]
+    Task<string> GetPlan();
+
+    /// <inheritdoc cref="AnswerIndex.Search"/>
+    [Alias("Search")]
+    Task<(int[] Found, int Next)> Search(string text, int from, int most);
 
     /// <summary>Removes the batch and its results.</summary>
     /// <exception cref="IOException">It is under way.</exception>

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.DependencyInjection;
 using Orleans.Providers;
 using Orleans.Storage;
+using SelfJudge.Abstractions;
 
 namespace SelfJudge.Hosting;
 
@@ -14,6 +15,10 @@ internal sealed class StoredLines
     /// <summary>Whether the result is an error.</summary>
     [Id(1)]
     public bool HasFailed { get; set; }
+
+    /// <summary>How a prompt's result came about. It stands apart from the result, which is the same on any cluster.</summary>
+    [Id(2)]
+    public PromptSpan[]? Timeline { get; set; }
 }
 
 /// <summary>

@@ -135,6 +135,7 @@ internal sealed record ClusterConnection(IPEndPoint? Gateway, ClusterStore? Stor
     private static UserError NoAnswer(ClusterConnection cluster, Exception e) =>
         new($"no silo answers at {cluster.Store?.AddressOf(cluster.ClusterId) ?? $"{cluster.Gateway}"}: "
             + (e is OperationCanceledException ? $"nothing within {Patience.TotalSeconds:0} s"
+                    + (cluster.Store is null ? "; name the port of a silo's gateway, not that of its pages" : "")
                 : cluster.Store is not null ? "none of this cluster is running" : e.Message));
 
     // What needed a silo that has just died is asked again of the others; whatever a console asks may be asked twice.

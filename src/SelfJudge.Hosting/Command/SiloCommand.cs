@@ -5,6 +5,7 @@ using System.Security.Authentication;
 using Microsoft.Extensions.DependencyInjection;
 using SelfJudge.Answering;
 using SelfJudge.CommandLine;
+using SelfJudge.Grains.Monitoring;
 using SelfJudge.Hosting.Clustering;
 using SelfJudge.Modeling.Hosting;
 using SelfJudge.Modeling.Tensors;
@@ -21,6 +22,9 @@ internal sealed class SiloCommand
 
     /// <summary>How the line begins that the silo prints once it serves.</summary>
     public const string Ready = "silo ";
+
+    /// <summary>What a supervised silo prints for each line on its standard input. A frozen process does not.</summary>
+    public const string Alive = "alive";
 
     public const string Description = "Run a silo with grains and a model host. Every option can also come from the environment: "
         + "SELFJUDGE__SILO_PORT=11111 means --silo-port 11111.";
@@ -87,6 +91,8 @@ internal sealed class SiloCommand
         var time = server.Services.GetRequiredService<TimeProvider>();
         var store = server.Options.Store;
         using var told = store is null && !isSupervised ? default : stop.Token.Register(() => _ = EndInTime(store, time));
+        if (isSupervised)
+            server.Services.GetRequiredService<GrainActivity>().Happened += Console.WriteLine;
         await server.StartAsync(stop.Token);
         Announce(server);
         var stopped = server.WaitForShutdownAsync(stop.Token);
@@ -110,6 +116,7 @@ internal sealed class SiloCommand
         SiloPort = parse.GetValue(_siloPort),
         GatewayPort = parse.GetValue(_gatewayPort),
         HttpPort = parse.GetValue(_httpPort),
+        IsSupervised = parse.GetValue(_supervised),
         Graders = _graders.Resolve(parse),
         Serve = parse.GetValue(_serve) is not [_, ..] served ? null
             : new ServeOptions([.. ServingOptions.Pairs(served).Select(model => new ServedModel(model.Name, model.Path))])
@@ -125,7 +132,8 @@ internal sealed class SiloCommand
         ProcessSession.Leave();
         _ = Task.Factory.StartNew(() =>
         {
-            Console.In.ReadToEnd();
+            while (Console.In.ReadLine() is not null)
+                Console.WriteLine(Alive);
             stop.Cancel();
         }, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
     }
@@ -135,8 +143,9 @@ internal sealed class SiloCommand
         var options = server.Options;
         Console.WriteLine($"{Ready}{new IPEndPoint(options.Advertise!, options.SiloPort)}, gateway "
             + $"{new IPEndPoint(options.Advertise!, options.GatewayPort)}, {Describe(options.ModelHost)}, dashboard {server.Dashboard}");
-        if (options.Tokens is null && !OperatingSystem.IsLinux())
-            Console.WriteLine($"pages at {PageKey.Link(new Uri(server.Dashboard, "/cluster"))}");
+        var pages = new Uri(server.Dashboard, "/cluster");
+        if (!options.IsSupervised)
+            Console.WriteLine($"pages at {(options.Tokens is null ? PageKey.Link(pages) : pages)}");
         if (options.Store is { } store)
             Console.WriteLine($"clients find the cluster by --cluster {store.AddressOf(options.ClusterId)}");
         if (options.Serve is { } serve)

@@ -24,9 +24,27 @@ internal sealed class ClusterMonitor(IServiceProvider services, IClusterMembersh
         lock (_lock)
         {
             if (_latest.View is null || _latest.View.IsCompleted && time.GetElapsedTime(_latest.At) > SharedFor)
+            {
+                // If a silo holds up the listing, the jobs of a look long ago must not stand in for it.
+                if (time.GetElapsedTime(_latest.At) > 2 * Grace)
+                    _jobs = [];
                 _latest = (time.GetTimestamp(), Task.Run(Gather));
+            }
+
             return _latest.View!;
         }
+    }
+
+    /// <summary>The grains of the silos that answer in time.</summary>
+    public async Task<GrainList> Find(GrainQuery query)
+    {
+        var asked = membership.CurrentSnapshot.Members.Values
+            .Where(member => member.Status == SiloStatus.Active && (query.Silo == "" || query.Silo == SiloView.NameOf(member)))
+            .Select(async member => (Silo: SiloView.NameOf(member), List: await GetGrainService(member.SiloAddress).Find(query))).ToList();
+        await ((Task)Task.WhenAll(asked)).WaitAsync(Grace, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        var answers = await Task.WhenAll(asked.Where(answer => answer.IsCompletedSuccessfully));
+        return GrainList.Of(answers.SelectMany(answer => answer.List.Grains.Select(grain => grain with { Silo = answer.Silo })),
+            answers.Sum(answer => answer.List.Count), [.. answers.SelectMany(answer => answer.List.Log)]);
     }
 
     private async Task<ClusterView> Gather()
@@ -46,12 +64,13 @@ internal sealed class ClusterMonitor(IServiceProvider services, IClusterMembersh
             [.. reports.Select(silo => silo.Report).OfType<ActivityReport>()], _jobs);
     }
 
-    // A silo that has come back takes the place of its earlier selves. A model host that has not is still missed.
+    // A silo that has come back takes the place of its earlier selves. A model host that has not is still missed, unless it was removed.
     private static IEnumerable<ClusterMember> Shown(IEnumerable<ClusterMember> ofOneName)
     {
         var living = ofOneName.Where(m => m.Status != SiloStatus.Dead).ToList();
         return living.Count > 0 ? living
-            : ofOneName.Where(m => ModelHostSilo.HostOf(m.Name) is not null).OrderBy(m => m.SiloAddress.Generation).TakeLast(1);
+            : ofOneName.Where(m => ModelHostSilo.HostOf(m.Name) is not null).OrderBy(m => m.SiloAddress.Generation).TakeLast(1)
+                .Where(m => LocalCluster.State?.Removed.Contains($"{m.SiloAddress.Endpoint}") != true);
     }
 
     private Task Ask(SiloAddress silo)

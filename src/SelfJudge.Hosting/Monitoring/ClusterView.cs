@@ -24,13 +24,13 @@ internal sealed record ClusterView(DateTimeOffset At, string Version, DeviceTime
     JobSummary[] Jobs, JobRates[] Rates, PromptCell[] Prompts, CallReport[] Grains, CallReport[] Served, ClusterEvent[] Events)
 {
     private const int EventsShown = 50, RecentSeconds = 5;
-    private const double LeastBusy = 0.005;
+    private const double LeastBusy = 0.005, MostlyIdle = 0.5;
 
     /// <summary>The state of the cluster in one sentence.</summary>
     public string Conclusion => Bottleneck switch
     {
         _ when !Silos.Any(s => s is { HasModelHost: true, Report: not null }) => "No model host answers: nothing can be sampled or judged.",
-        Bottleneck.None when Prompts.Length > 0 || Jobs.Any(job => job.IsActive) => "The devices are idle: jobs are loading or waiting.",
+        Bottleneck.None when Prompts.Length > 0 || Jobs.Any(job => job.IsActive) => "The devices are mostly idle: jobs load or wait.",
         Bottleneck.None => "The cluster is idle: no device has work.",
         Bottleneck.Sampling => $"Sampling is the bottleneck: {Waiting(PromptPhase.Sampling, "samples", DeviceTime.Sampling)}.",
         Bottleneck.Judging => $"Judging is the bottleneck: {Waiting(PromptPhase.Judging, "a verdict", DeviceTime.Judging)}.",
@@ -48,7 +48,8 @@ internal sealed record ClusterView(DateTimeOffset At, string Version, DeviceTime
             (0, 1, Bottleneck.None), (spent.Sampling, recent.Sampling, Bottleneck.Sampling),
             (spent.Judging, recent.Judging, Bottleneck.Judging), (spent.Training, recent.Training, Bottleneck.Training),
         ];
-        var bottleneck = works.Where(work => work.Lately >= LeastBusy).MaxBy(work => work.Share).Work;
+        var isIdle = hosts.TrueForAll(host => DeviceTime.Of([host], RecentSeconds).Idle > MostlyIdle);
+        var bottleneck = isIdle ? Bottleneck.None : works.Where(work => work.Lately >= LeastBusy).MaxBy(work => work.Share).Work;
         // A prompt's tournament may be on another silo.
         var rounds = reports.SelectMany(r => r.Rounds).DistinctBy(round => round.Key).ToDictionary();
         PromptCell[] prompts = [.. reports.SelectMany(r => r.Prompts).DistinctBy(p => p.Key)
@@ -60,6 +61,24 @@ internal sealed record ClusterView(DateTimeOffset At, string Version, DeviceTime
             [.. CallReport.Merge(reports.SelectMany(r => r.Silo.Grains)).OrderByDescending(k => k.CallsPerSecond).ThenBy(k => k.Name)],
             CallReport.Merge(reports.SelectMany(r => r.Silo.Served)),
             [.. reports.SelectMany(r => r.Events).OrderBy(e => e.At).DistinctBy(e => e.Id).Reverse().Take(EventsShown)]);
+    }
+
+    /// <summary>Whether the devices also work for other jobs. Their time is not recorded by job.</summary>
+    public bool IsShared(string? job) =>
+        Prompts.Any(p => p.Job != job) || Jobs.Any(j => j.Id != job && j is { IsActive: true, Waiting: null });
+
+    /// <summary>What holds up one job, and the sentence that says so.</summary>
+    public (Bottleneck Work, string Sentence) About(string? job)
+    {
+        if (Array.Find(Jobs, known => known.Id == job)?.Waiting is { } waiting)
+            return (Bottleneck.None, $"This job stands still: it is {waiting.Split(" at the page ")[0]}.");
+        if (!IsShared(job) || Bottleneck == Bottleneck.None)
+            return (Bottleneck, Conclusion);
+        var own = Array.FindAll(Prompts, prompt => prompt.Job == job);
+        if (own.Where(prompt => prompt.Phase != PromptPhase.Delivered).GroupBy(p => p.Phase).MaxBy(phase => phase.Count()) is not { } most)
+            return (Bottleneck.None, "This job shares the devices: none of its prompts waits for samples or verdicts.");
+        var work = most.Key == PromptPhase.Sampling ? Bottleneck.Sampling : Bottleneck.Judging;
+        return (work, (this with { Prompts = own, Bottleneck = work }).Conclusion);
     }
 
     private string Waiting(PromptPhase phase, string awaited, double share) => Prompts.Count(p => p.Phase == phase) is > 0 and var count

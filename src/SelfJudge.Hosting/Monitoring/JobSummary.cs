@@ -13,6 +13,9 @@ internal sealed record JobSummary(string Id, JobKind Kind, string Name, RunState
 {
     public bool IsActive => State is RunState.Running or RunState.Cancelling;
 
+    /// <summary>What it waits for, if that is no device.</summary>
+    public string? Waiting => IsActive && Message?.StartsWith("waiting for ", StringComparison.Ordinal) == true ? Message : null;
+
     public static JobSummary Of(RunStatus run) => new(run.RunId, JobKind.Run, RunId.NameOf(run.Folder), run.State,
         run.Phase?.Name ?? run.Stage, run.Phase?.Done ?? run.Step, run.Phase?.Count ?? run.StageSteps,
         run.Phase?.SecondsLeft ?? run.SecondsLeft, run.Message);

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
 
 namespace SelfJudge.Hosting;
 
@@ -10,6 +11,7 @@ internal static class MonitoringServices
         silo.Services.AddSingleton<GrainMeters>().AddSingleton<SiloRecorder>().AddSingleton<ClusterMonitor>()
             .AddSingleton<IConfigureGrainContextProvider>(s => s.GetRequiredService<GrainMeters>())
             .AddSingleton<IIncomingGrainCallFilter>(s => s.GetRequiredService<GrainMeters>())
+            .AddSingleton<SiloLog>().AddSingleton<ILoggerProvider>(s => s.GetRequiredService<SiloLog>())
             .AddHostedService(s => s.GetRequiredService<SiloRecorder>());
         silo.AddGrainService<SiloReporter>();
     }

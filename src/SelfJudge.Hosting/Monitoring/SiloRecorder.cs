@@ -9,7 +9,7 @@ namespace SelfJudge.Hosting;
 
 /// <summary>Notes every second what this silo and its device did, and when silos come and go.</summary>
 internal sealed class SiloRecorder(GrainActivity activity, GrainMeters meters, IClusterMembershipService membership, TimeProvider time,
-    IModelHost? host = null, HostWatch? watch = null, ServedModels? served = null) : BackgroundService
+    SiloLog log, IModelHost? host = null, HostWatch? watch = null, ServedModels? served = null) : BackgroundService
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
 
@@ -25,6 +25,14 @@ internal sealed class SiloRecorder(GrainActivity activity, GrainMeters meters, I
         var silo = new SiloReport(_started, Environment.ProcessorCount, Environment.WorkingSet, SystemMemory.Total, device, [.. _seconds],
             meters.Report(), served?.Report(time) ?? []);
         return new ActivityReport(silo, activity.Prompts, activity.Rounds, activity.Rates(), activity.Events);
+    }
+
+    public GrainList Find(GrainQuery query)
+    {
+        var found = meters.Find(query);
+        var lines = query.Silo == "" ? [] : log.Lines.Concat(activity.Events.Select(e => (e.At, Text: $"{e.Title}. {e.Detail}")));
+        return GrainList.Of(found, found.Count,
+            [.. lines.OrderByDescending(line => line.At).Select(line => $"{line.At:HH:mm:ss} {line.Text}")]);
     }
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
@@ -56,6 +64,9 @@ internal sealed class SiloRecorder(GrainActivity activity, GrainMeters meters, I
             : status.Totals.SecondsOf(kind) + (status.Work == kind && status.BusySince is { } since ? (now - since).TotalSeconds : 0);
     }
 
+    private static string HowItEnded(SiloAddress silo) =>
+        LocalCluster.State?.Silos.FirstOrDefault(own => own.Address == $"{silo.Endpoint}")?.LastEnd is { } end ? $" ({end})" : "";
+
     private void NoteMembers()
     {
         foreach (var (address, member) in membership.CurrentSnapshot.Members)
@@ -66,7 +77,8 @@ internal sealed class SiloRecorder(GrainActivity activity, GrainMeters meters, I
             if (member.Status == SiloStatus.Active && before != SiloStatus.Active)
                 activity.Tell(EventLevel.Good, $"{name} joined", $"Its silo is at {address.Endpoint}.", $"{address} joined");
             else if (member.Status == SiloStatus.Dead && before == SiloStatus.Active)
-                activity.Tell(EventLevel.Failure, $"{name} ended", "Other silos take over its work.", $"{address} ended");
+                activity.Tell(EventLevel.Failure, $"{name} ended", $"Other silos take over its work{HowItEnded(address)}.",
+                    $"{address} ended");
             else if (member.Status is SiloStatus.ShuttingDown or SiloStatus.Stopping && before == SiloStatus.Active)
                 activity.Tell(EventLevel.Note, $"{name} left", "It was told to stop.", $"{address} ended");
         }

@@ -14,6 +14,8 @@ internal sealed record SiloView(string Name, string Address, bool HasModelHost, 
     // A training step's tokens count when it ends, so a rate needs some seconds.
     private const int RateSeconds = 10;
 
+    public static string LinkTo(string name) => $"/cluster/silo?name={Uri.EscapeDataString(name)}";
+
     public bool IsAmiss => State >= SiloState.Suspect;
 
     public double TokensPerSecond => Mean(second => second.Tokens, RateSeconds);

@@ -34,9 +34,10 @@ public sealed class FileTrainingData : TrainingData
         var rows = new List<(UInt128 Key, string? Principle, double Weight, bool IsAnswer)>();
         var sources = recipe.Pairs is null ? recipe.Sources : [new DataSource { Path = recipe.Pairs }];
         var beside = new DataReport();
-        HasOnlyPrompts = sources.All(s => (s.Columns ?? recipe.Columns) is null && PreferenceFiles.HoldsOnlyPrompts(s.Path, revision));
+        HasOnlyPrompts = sources.All(s => (s.Columns ?? recipe.Columns)?.NamesOnlyPrompts
+            ?? PreferenceFiles.HoldsOnlyPrompts(s.Path, revision));
         foreach (var source in sources)
-            foreach (var pair in HasOnlyPrompts ? Unanswered(source.Path, recipe, revision, withRows)
+            foreach (var pair in HasOnlyPrompts ? Unanswered(source, recipe, revision, withRows)
                 : PreferenceFiles.StreamPairs(source.Path, seed, Report, recipe.MaxMalformed, source.Columns ?? recipe.Columns, revision,
                     withRows))
             {
@@ -108,11 +109,11 @@ public sealed class FileTrainingData : TrainingData
     }
 
     // Prompts that are named where pairs would be are held out and weighted as pairs are.
-    private IEnumerable<PreferenceExample> Unanswered(string path, DataRecipe recipe, int revision, bool withRows) =>
-        PreferenceFiles.StreamPrompts(path, Report, recipe.MaxMalformed, revision, withRows)
+    private IEnumerable<PreferenceExample> Unanswered(DataSource source, DataRecipe recipe, int revision, bool withRows) =>
+        PreferenceFiles.StreamPrompts(source.Path, Report, recipe.MaxMalformed, revision, withRows, source.Columns ?? recipe.Columns)
             .Select(prompt => new PreferenceExample(prompt, "", "") { IsAnswer = true });
 
-    // Of their own, lest the views keep what the constructor needs for itself.
+    // Separate methods, so that the lambdas do not capture the constructor's locals.
     private IndexedList<PreferenceExample> At(int[] places) => new(i => _pairs[i], places);
 
     private IndexedList<IReadOnlyList<Turn>> PromptsOf(int[] places) => new(i => _pairs[i].Prompt, places);

@@ -116,11 +116,19 @@ internal static class KnownLayouts
     {
         if (row.Value("prompt") is { } prompt)
             return RowTurns.Prompt(prompt, "prompt");
+        if (OpenDialogue(row) is { } key)
+            return RowTurns.Prompt(row.Value(key)!.Value, key);
         if (row.Has("prompt") && row.Value("instruction") is null)
             throw row.NoText("prompt");
         return row.Has("instruction") ? User(row, "instruction")
-            : throw new KeyNotFoundException($"the row has no \"prompt\"; write rows as {{\"prompt\": \"…\"}}; {row.Describe()}");
+            : throw new KeyNotFoundException($"the row has no \"prompt\"; write rows as {{\"prompt\": \"…\"}}; {row.Describe()}"
+                + (row.ValueKind == JsonValueKind.Object ? "; --columns prompt=NAME takes another column" : ""));
     }
+
+    /// <summary>The column of a dialogue that ends with the user's turn; null if the row has none.</summary>
+    public static string? OpenDialogue(JsonElement row) => Array.Find(["messages", "conversations"], key =>
+        row.Value(key) is { ValueKind: JsonValueKind.Array } turns && turns.EnumerateArray().LastOrDefault() is var last
+            && $"{last.Value("role") ?? last.Value("from")}".ToLowerInvariant() is "user" or "human");
 
     private static RowComparison Pair(JsonElement row, IReadOnlyList<Turn> prompt, string chosen = "chosen",
         string rejected = "rejected") =>

@@ -9,7 +9,7 @@ internal static class NamedColumns
 {
     public static RowLayout Layout(ColumnPaths paths)
     {
-        string[] named = [.. new[] { paths.Prompt, paths.Chosen, paths.Rejected, paths.System }.OfType<string>()];
+        string[] named = [.. new[] { paths.Prompt, paths.Chosen, paths.Rejected, paths.System }.OfType<string>().Where(p => p != "")];
         return new RowLayout("the named columns", [.. named.Select(p => p.Split('.')[0]).Distinct()], "as they are named",
             row => Read(row, paths))
         { Keys = [.. named, .. named.SelectMany(p => p.Split('.'))] };
@@ -17,14 +17,15 @@ internal static class NamedColumns
 
     private static RowComparison Read(JsonElement row, ColumnPaths paths)
     {
-        var chosen = At(row, paths.Chosen);
         if (paths.Prompt is null)
-            return RowComparison.OfDialogues(HhDialogue.Whole(chosen, paths.Chosen),
+            return RowComparison.OfDialogues(HhDialogue.Whole(At(row, paths.Chosen), paths.Chosen),
                 HhDialogue.Whole(At(row, paths.Rejected!), paths.Rejected!), lead: 1);
         var prompt = RowTurns.Prompt(At(row, paths.Prompt), paths.Prompt);
         if (paths.System is not null && Find(row, paths.System) is { ValueKind: JsonValueKind.String } system)
             prompt = RowTurns.Behind(system.GetString()!, prompt);
-        var better = RowTurns.Answer(chosen, paths.Chosen, prompt);
+        if (paths.NamesOnlyPrompts)
+            return RowComparison.None(prompt, "no responses to compare");
+        var better = RowTurns.Answer(At(row, paths.Chosen), paths.Chosen, prompt);
         return paths.Rejected is null ? RowComparison.OfAnswer(prompt, better)
             : RowComparison.Of(prompt, better, RowTurns.Answer(At(row, paths.Rejected), paths.Rejected, prompt));
     }

@@ -1,10 +1,7 @@
 using System.Buffers;
 using System.Text.Json;
-using System.Text.Unicode;
 using Parquet;
-using Parquet.Data;
 using Parquet.Meta;
-using Parquet.Schema;
 
 namespace SelfJudge.Preferences.Data;
 
@@ -18,11 +15,20 @@ internal static class ParquetRows
     {
         using var stream = new EndingFile(file);
         var reader = Guard(file, () => Open(stream));
-        var leaves = new List<Leaf>();
+        var leaves = new List<ParquetColumn>();
         var names = Columns(reader.Metadata!.Schema);
         var keys = layouts.KeysOf(names);
-        var fields = Guard(file, () => Fields(reader, leaves, keys));
-        foreach (var column in names.Where(name => PromptColumns.IsOne(name) && !keys.Contains(name)))
+        bool IsWanted(SchemaElement field)
+        {
+            if (keys.Contains(field.Name) || !layouts.KeepsRows)
+                return keys.Contains(field.Name);
+            if (!HasJsonForm(field))
+                note?.Invoke($"the column \"{field.Name}\" is left out, because JSON has no such type");
+            return HasJsonForm(field);
+        }
+
+        var fields = Guard(file, () => Fields(reader, leaves, IsWanted));
+        foreach (var column in names.Where(name => PromptColumns.IsOne(name) && !keys.Contains(name) && !layouts.KeepsRows))
             note?.Invoke(layouts.Unread(column));
         if (leaves.Count == 0)
             throw new DataException($"{file}: has no known column, only {string.Join(", ", names.Take(6))}. "
@@ -35,6 +41,14 @@ internal static class ParquetRows
                 yield return Guard(file, () => Row(file, ++number, fields));
         }
     }
+
+    // Texts, numbers, truth values, lists and structs. Raw bytes, times and maps have none.
+    private static bool HasJsonForm(SchemaElement field) => field.LogicalType is { } type
+        ? type is { STRING: not null } or { LIST: not null } or { INTEGER: not null } or { JSON: not null } or { UNKNOWN: not null }
+            or { DECIMAL.Precision: <= 28 }
+        : field.ConvertedType is { } older
+            ? older is ConvertedType.UTF8 or ConvertedType.LIST or >= ConvertedType.UINT_8 and <= ConvertedType.JSON
+        : field.Type is not (Parquet.Meta.Type.INT96 or Parquet.Meta.Type.BYTE_ARRAY or Parquet.Meta.Type.FIXED_LEN_BYTE_ARRAY);
 
     // The library trusts lengths and nesting, so they are looked at first.
     private static ParquetReader Open(EndingFile stream)
@@ -58,7 +72,7 @@ internal static class ParquetRows
     }
 
     // What no row is read by is taken out of the schema: the library is never asked what it makes of it.
-    private static List<Node> Fields(ParquetReader reader, List<Leaf> leaves, IReadOnlySet<string> keys)
+    private static List<Node> Fields(ParquetReader reader, List<ParquetColumn> leaves, Func<SchemaElement, bool> isWanted)
     {
         var elements = reader.Metadata!.Schema;
         var kept = new List<SchemaElement> { elements[0] };
@@ -89,7 +103,7 @@ internal static class ParquetRows
             if (node.Depth > MaxDepth)
                 throw new InvalidDataException($"its schema is nested deeper than {MaxDepth} levels");
             // The levels that make a list bear any name.
-            isRead &= parent.IsList || parent.IsElementOfList || keys.Contains(element.Name);
+            isRead &= parent.IsList || parent.IsElementOfList || isWanted(element);
             var place = kept.Count;
             if (isRead)
                 kept.Add(element);
@@ -97,7 +111,7 @@ internal static class ParquetRows
                 if (Field(node, isRead) is { } child)
                     node.Children.Add(child);
             if (isRead && element.Type is not null)
-                leaves.Add(node.Leaf = new Leaf([.. node.Path()], node.Definition, node.Repetition));
+                leaves.Add(node.Leaf = new ParquetColumn([.. node.Path()], node.Definition, node.Repetition));
             else if (node.Children.Count > 0)
                 element.NumChildren = node.Children.Count;
             else
@@ -110,7 +124,7 @@ internal static class ParquetRows
     }
 
     // How many rows the group has.
-    private static int Load(ParquetReader reader, int group, List<Leaf> leaves, EndingFile stream)
+    private static int Load(ParquetReader reader, int group, List<ParquetColumn> leaves, EndingFile stream)
     {
         var rows = reader.OpenRowGroupReader(group);
         // Values may take next to no room, where they repeat.
@@ -169,7 +183,7 @@ internal static class ParquetRows
     {
         public int Depth { get; } = depth;
         public List<Node> Children { get; } = [];
-        public Leaf? Leaf { get; set; }
+        public ParquetColumn? Leaf { get; set; }
 
         /// <summary>A list's outer level: its one child repeats.</summary>
         public bool IsList { get; } = element.ConvertedType == ConvertedType.LIST || element.LogicalType?.LIST is not null;
@@ -182,7 +196,7 @@ internal static class ParquetRows
         public int Repetition { get; } = parent is null ? 0
             : parent.Repetition + (element.RepetitionType == FieldRepetitionType.REPEATED ? 1 : 0);
 
-        private Leaf First => Leaf ?? Children[0].First;
+        private ParquetColumn First => Leaf ?? Children[0].First;
 
         public IEnumerable<string> Path() => parent is null ? [] : parent.Path().Append(element.Name);
 
@@ -235,74 +249,6 @@ internal static class ParquetRows
             Leaf?.Pass();
             foreach (var child in Children)
                 child.Pass();
-        }
-    }
-
-    /// <summary>A column, and where in a row group it is read.</summary>
-    private sealed class Leaf(IReadOnlyList<string> path, int definition, int repetition)
-    {
-        private int[] _definitions = [], _repetitions = [];
-        private Action<Utf8JsonWriter, int> _write = (_, _) => { };
-        private int _at, _value, _count;
-
-        public IReadOnlyList<string> Path { get; } = path;
-        public int Definition { get; } = definition;
-        public int Repetition { get; } = repetition;
-        public DataField? Field { get; set; }
-
-        /// <summary>The definition level of the next entry.</summary>
-        public int LevelHere => _at >= _count ? throw new InvalidDataException($"column {this} has fewer values than its rows")
-            : Definition == 0 ? 0 : _definitions[_at];
-
-        /// <summary>Whether the next entry goes on with a list of this repetition level.</summary>
-        public bool Repeats(int level) => _at < _count && Repetition > 0 && _repetitions[_at] == level;
-
-        public void Take(RawColumnData data)
-        {
-            (_at, _value) = (0, 0);
-            _definitions = Definition > 0 ? data.DefinitionLevels.ToArray() : [];
-            _repetitions = Repetition > 0 ? data.RepetitionLevels.ToArray() : [];
-            (_count, _write) = data switch
-            {
-                RawColumnData<ReadOnlyMemory<char>> d => (d.Values.Length, (w, i) => w.WriteStringValue(d.Values[i].Span)),
-                RawColumnData<ReadOnlyMemory<byte>> d => (d.Values.Length, (w, i) => Text(w, d.Values[i].Span)),
-                RawColumnData<int> d => (d.Values.Length, (w, i) => w.WriteNumberValue(d.Values[i])),
-                RawColumnData<long> d => (d.Values.Length, (w, i) => w.WriteNumberValue(d.Values[i])),
-                RawColumnData<float> d => (d.Values.Length, (w, i) => Number(w, d.Values[i])),
-                RawColumnData<bool> d => (d.Values.Length, (w, i) => w.WriteBooleanValue(d.Values[i])),
-                RawColumnData<double> d => (d.Values.Length, (w, i) => Number(w, d.Values[i])),
-                // nothing that a row is read by
-                _ => (Definition > 0 ? _definitions.Length : int.MaxValue, (Action<Utf8JsonWriter, int>)((w, _) => w.WriteNullValue())),
-            };
-        }
-
-        public void Write(Utf8JsonWriter writer)
-        {
-            if (LevelHere < Definition)
-                throw new InvalidDataException($"column {this} lacks a value");
-            _write(writer, _value++);
-            _at++;
-        }
-
-        public void Pass() => _at++;
-
-        public override string ToString() => string.Join('.', Path);
-
-        private static void Number(Utf8JsonWriter writer, double value)
-        {
-            if (double.IsFinite(value))
-                writer.WriteNumberValue(value);
-            else
-                writer.WriteNullValue();
-        }
-
-        // Some writers do not say of a text that it is one.
-        private static void Text(Utf8JsonWriter writer, ReadOnlySpan<byte> value)
-        {
-            if (Utf8.IsValid(value))
-                writer.WriteStringValue(value);
-            else
-                writer.WriteNullValue();
         }
     }
 }

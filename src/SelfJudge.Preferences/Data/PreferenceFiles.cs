@@ -11,6 +11,12 @@ namespace SelfJudge.Preferences.Data;
 /// <param name="Tokens">Its length, where the file says it.</param>
 public sealed record GivenAnswer(IReadOnlyList<Turn> Prompt, string Answer, int? Tokens);
 
+/// <summary>A prompt, and its row as the file has it.</summary>
+internal sealed record PromptRow(IReadOnlyList<Turn> Prompt, JsonElement Columns)
+{
+    public JsonElement? Id => Columns.Value("id");
+}
+
 /// <summary>A layout in which preference data is published.</summary>
 /// <param name="Columns">Those by which its rows are recognised.</param>
 /// <param name="Rule">How a pair comes of a row.</param>
@@ -47,9 +53,11 @@ public static class PreferenceFiles
     /// <summary>As <see cref="ReadPrompts(string, DataReport, double)"/>, a prompt at a time; what is wrong with the path as a whole is
     /// said at its end.</summary>
     internal static IEnumerable<IReadOnlyList<Turn>> StreamPrompts(string path, DataReport report, double maxMalformed,
-        int revision = Revisions.Latest, bool withRows = false) =>
-        Read<IReadOnlyList<Turn>>(path, report, maxMalformed, RowLayouts.OfPrompts(revision), (comparisons, row) =>
-            ([.. comparisons.Select(c => withRows ? WithRow(PromptOf(c), row) : PromptOf(c))], null));
+        int revision = Revisions.Latest, bool withRows = false, ColumnPaths? columns = null) =>
+        Read<IReadOnlyList<Turn>>(path, report, maxMalformed,
+            (columns is null ? RowLayouts.OfPrompts(revision) : RowLayouts.By(columns, revision)) with { KeepsRows = withRows },
+            (comparisons, row) =>
+                ([.. comparisons.Select(c => withRows ? GraderRows.Attach(PromptOf(c), row, revision, report) : PromptOf(c))], null));
 
     /// <summary>As <see cref="ReadPrompts(string)"/>, each with the <c>id</c> of its JSON row where that has one.</summary>
     public static IReadOnlyList<(IReadOnlyList<Turn> Prompt, JsonElement? Id)> ReadPromptsWithIds(string path) =>
@@ -61,13 +69,17 @@ public static class PreferenceFiles
 
     /// <summary>The same, a prompt at a time and once.</summary>
     public static IEnumerable<(IReadOnlyList<Turn> Prompt, JsonElement? Id)> StreamPromptsWithIds(string path, DataReport report) =>
-        Read<(IReadOnlyList<Turn>, JsonElement?)>(path, report, 0, RowLayouts.OfQuestions,
-            (comparisons, row) => ([.. comparisons.Select(c => (PromptOf(c), row.Value?.Value("id")?.Clone()))], null));
+        StreamQuestions(path, report, null, forGraders: false).Select(row => (row.Prompt, row.Id));
 
     /// <summary>The same for graders: each prompt also has its <see cref="Turn.Row"/>.</summary>
     public static IEnumerable<(IReadOnlyList<Turn> Prompt, JsonElement? Id)> StreamPromptsWithRows(string path, DataReport report) =>
-        Read<(IReadOnlyList<Turn>, JsonElement?)>(path, report, 0, RowLayouts.OfQuestions,
-            (comparisons, row) => ([.. comparisons.Select(c => (WithRow(PromptOf(c), row), row.Value?.Value("id")?.Clone()))], null));
+        StreamQuestions(path, report, null, forGraders: true).Select(row => (row.Prompt, row.Id));
+
+    /// <summary>Prompts that are to be answered, each with its row.</summary>
+    internal static IEnumerable<PromptRow> StreamQuestions(string path, DataReport report, ColumnPaths? columns, bool forGraders) =>
+        Read<PromptRow>(path, report, 0, (columns is null ? RowLayouts.OfQuestions : RowLayouts.By(columns)) with { KeepsRows = true },
+            (comparisons, row) => ([.. comparisons.Select(PromptOf).Select(prompt => new PromptRow(
+                forGraders ? GraderRows.Attach(prompt, row, Revisions.Latest, report) : prompt, row.Original!.Value))], null));
 
     /// <summary>The turns of a dialogue as rows have them: a list of <c>{role, content}</c>.</summary>
     /// <exception cref="KeyNotFoundException">It is none, or is empty; the message says why.</exception>
@@ -99,13 +111,13 @@ public static class PreferenceFiles
 
     internal static IEnumerable<PreferenceExample> StreamPairs(string path, ulong seed, DataReport report, double maxMalformed,
         ColumnPaths? columns, int revision, bool withRows) =>
-        Read(path, report, maxMalformed, RowLayouts.By(columns, revision), (comparisons, row) =>
+        Read(path, report, maxMalformed, RowLayouts.By(columns, revision) with { KeepsRows = withRows }, (comparisons, row) =>
         {
             var random = Draws(seed, row.Number);
             var made = comparisons.Select(c => c.Pairs(random)).Select(m =>
                 m with { Skipped = m.Skipped ?? m.Pairs.Select(RowComparison.Problem).FirstOrDefault(p => p is not null) }).ToList();
             List<PreferenceExample> pairs = [.. made.Where(m => m.Skipped is null).SelectMany(m => m.Pairs)
-                .Select(pair => withRows ? pair with { Prompt = WithRow(pair.Prompt, row) } : pair)];
+                .Select(pair => withRows ? pair with { Prompt = GraderRows.Attach(pair.Prompt, row, revision, report) } : pair)];
             return (pairs, pairs.Count > 0 ? null : made.Select(m => m.Skipped).FirstOrDefault() ?? "no responses to compare");
         });
 
@@ -134,7 +146,8 @@ public static class PreferenceFiles
             // The reader of pairs says what is wrong, with its own advice.
             return false;
         }
-        bool IsPrompt(JsonElement row) => layouts.Of(row) == KnownLayouts.Prompts && (row.Has("prompt") || row.Has("instruction"))
+        bool IsPrompt(JsonElement row) => layouts.Of(row) == KnownLayouts.Prompts
+            && (row.Has("prompt") || row.Has("instruction") || KnownLayouts.OpenDialogue(row) is not null)
             && !Array.Exists(["chosen", "rejected", "completion", "output"], key => row.Has(key));
         // Rows that cannot be read at all are reported by whoever reads them.
         var verdicts = first.Select(row => Understood(row, json => Tuple.Create(IsPrompt(layouts.Normalize(json, _ => { }))), out _))
@@ -147,9 +160,6 @@ public static class PreferenceFiles
 
     private static IReadOnlyList<Turn> PromptOf(RowComparison row) =>
         row.Prompt is [.., { Role: Role.User }] ? row.Prompt : throw new KeyNotFoundException("a prompt ends with a user's turn");
-
-    private static IReadOnlyList<Turn> WithRow(IReadOnlyList<Turn> prompt, SourceRow row) =>
-        [.. prompt.SkipLast(1), prompt[^1] with { Row = row.Value?.GetRawText() }];
 
     private static IEnumerable<T> Read<T>(string path, DataReport report, double maxMalformed, RowLayouts layouts,
         Func<IEnumerable<RowComparison>, SourceRow, (IReadOnlyList<T>, string?)> read)

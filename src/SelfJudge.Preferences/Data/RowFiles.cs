@@ -11,6 +11,12 @@ namespace SelfJudge.Preferences.Data;
 internal sealed record SourceRow(string File, long Number, JsonElement? Value, string? Problem)
 {
     public string Place => $"{File}:{Number}";
+
+    /// <summary>The row as its file has it, whatever was made of <see cref="Value"/> since.</summary>
+    public JsonElement? Original { get; } = Value;
+
+    /// <summary>The columns of its table that hold only numbers or only truth values. Cells are read as text.</summary>
+    public ColumnTypes? Types { get; init; }
 }
 
 /// <summary>Rows of JSON Lines, of JSON, both gzipped or not, of CSV and of Parquet, one at a time.</summary>
@@ -46,6 +52,7 @@ internal static class RowFiles
         return Ends(file, Parquet) ? ParquetRows.Read(file, layouts, note)
             : Ends(file, ".csv", ".tsv") ? TableRows.Read(file, layouts, note)
             : Ends(file, ".json", ".json.gz") ? JsonRows.OfValues(file, Text(file))
+            : Ends(file, ".txt") && layouts.TakesPrompts && !TextRows.HoldsJson(file) ? TextRows.Read(file)
             : JsonRows.OfLines(file, Text(file));
     }
 
@@ -54,7 +61,8 @@ internal static class RowFiles
     {
         Span<byte> start = stackalloc byte[16];
         using (var stream = File.OpenRead(file))
-            start = start[..stream.ReadAtLeast(start, start.Length, throwOnEndOfStream: false)];
+            start = stream.CanSeek ? start[..stream.ReadAtLeast(start, start.Length, throwOnEndOfStream: false)]
+                : throw new DataException($"{file}: is a pipe, and this command reads its data more than once: save it to a file");
         if (start.StartsWith("version https://"u8))
             throw new DataException($"{file}: is a Git LFS pointer, not the data it stands for: fetch that with 'git lfs pull'");
         if (start.StartsWith((ReadOnlySpan<byte>)[0x1F, 0x8B]) && !IsPacked(file))

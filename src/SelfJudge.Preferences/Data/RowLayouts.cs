@@ -5,9 +5,8 @@ using SelfJudge.Preferences.Settings;
 namespace SelfJudge.Preferences.Data;
 
 /// <summary>The layouts that rows may be of, and which of them a row is.</summary>
-internal sealed class RowLayouts
+internal sealed record RowLayouts
 {
-    // Commands that read prompts alone do not have it.
     private const string ColumnsOption = "--columns prompt=…,chosen=…,rejected=…, or data.columns in a recipe";
 
     // Runs that began under an earlier revision go on with the rows that they had.
@@ -28,6 +27,12 @@ internal sealed class RowLayouts
         (_pairs, _answers, _otherwise) = (pairs, KnownLayouts.Answers, otherwise);
 
     private RowLayouts(ColumnPaths columns) => (_pairs, _answers, _given) = ([], [], NamedColumns.Layout(columns));
+
+    /// <summary>Whether rows are wanted whole, and not only what their layout reads.</summary>
+    public bool KeepsRows { get; init; }
+
+    /// <summary>Whether a prompt without a response is a row.</summary>
+    public bool TakesPrompts => _otherwise is not null;
 
     /// <summary>Those that are known.</summary>
     public static RowLayouts Known { get; } = new(KnownLayouts.Pairs, null);
@@ -101,7 +106,8 @@ internal sealed class RowLayouts
             : [.. row.EnumerateObject().Where(p => p.Value.ValueKind != JsonValueKind.Null).Select(p => p.Name)];
         // TRL's columns say all that there is to say, whatever stands beside them.
         return KnownLayouts.Trl.Columns.All(columns.Contains) ? KnownLayouts.Trl
-            : Find(_pairs, columns) ?? Judged(Find(_answers, columns), row) ?? _otherwise ?? throw NoLayout(row, columns);
+            : Find(_pairs, columns) ?? (TakesPrompts && KnownLayouts.OpenDialogue(row) is not null ? _otherwise : null)
+                ?? Judged(Find(_answers, columns), row) ?? _otherwise ?? throw NoLayout(row, columns);
     }
 
     /// <summary>The keys that rows of these columns may be read by; any others may hold whatever they like.</summary>

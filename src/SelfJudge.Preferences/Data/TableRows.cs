@@ -17,6 +17,20 @@ internal static class TableRows
     /// <exception cref="DataException">The file is no such table.</exception>
     public static IEnumerable<SourceRow> Read(string file, RowLayouts layouts, Action<string>? note)
     {
+        var types = layouts.KeepsRows ? new ColumnTypes(Cells(file, layouts, null).Select(row => row.Value).OfType<JsonElement>()) : null;
+        return Cells(file, layouts, note).Select(row => row with { Types = types });
+    }
+
+    /// <exception cref="DataException">The file is not in UTF-8, or a line is too long.</exception>
+    public static IEnumerable<string> TextLines(string file)
+    {
+        using var text = new StreamReader(file, Strict, detectEncodingFromByteOrderMarks: true);
+        while (Checked(file, text.ReadLine) is { } line)
+            yield return line.Length <= JsonRows.MaxRowBytes ? line : throw new DataException($"{file}: {TooLong}");
+    }
+
+    private static IEnumerable<SourceRow> Cells(string file, RowLayouts layouts, Action<string>? note)
+    {
         var isUnquoted = IsUnquoted(file);
         if (isUnquoted)
             note?.Invoke("its quotes do not enclose cells, so they are read as text");
@@ -54,12 +68,7 @@ internal static class TableRows
             yield return Checked<string[]>(file, () => [.. Enumerable.Range(0, table.RowFieldCount).Select(table.GetString)]);
     }
 
-    private static IEnumerable<string[]> Lines(string file)
-    {
-        using var text = new StreamReader(file, Strict, detectEncodingFromByteOrderMarks: true);
-        while (Checked(file, text.ReadLine) is { } line)
-            yield return line.Length <= JsonRows.MaxRowBytes ? line.Split('\t') : throw new DataException($"{file}: {TooLong}");
-    }
+    private static IEnumerable<string[]> Lines(string file) => TextLines(file).Select(line => line.Split('\t'));
 
     // Many programs write tabs without any quoting. Such a file is told by quotes that cannot be read, in lines of as many cells each.
     private static bool IsUnquoted(string file)

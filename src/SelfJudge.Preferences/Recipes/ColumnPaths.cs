@@ -9,7 +9,7 @@ public sealed record ColumnPaths
     [Setting("The column of the prompt, a text or a list of turns. Omit it if both responses are whole dialogues.")]
     public string? Prompt { get; init; }
 
-    [Setting("The column of the chosen response. Dots select nested values: answers.0.text.", IsRequired = true)]
+    [Setting("The column of the chosen response. Dots select nested values: answers.0.text. Omit it for data with prompts alone.")]
     public string Chosen { get; init; } = "";
 
     [Setting("The column of the rejected response. Omit it for data with single answers.")]
@@ -17,6 +17,8 @@ public sealed record ColumnPaths
 
     [Setting("The column of the system message.")]
     public string? System { get; init; }
+
+    internal bool NamesOnlyPrompts => this is { Prompt: not null, Chosen: "", Rejected: null };
 
     /// <summary>Reads them as an option has them: <c>prompt=question,chosen=answers.0,rejected=answers.1</c>.</summary>
     /// <exception cref="FormatException">They are written otherwise; the message says what is wrong.</exception>
@@ -42,11 +44,11 @@ public sealed record ColumnPaths
     /// <summary>As a setting of a recipe has them.</summary>
     public string ToYaml() =>
         $"{{{string.Join(", ", new[] { ("prompt", Prompt), ("chosen", Chosen), ("rejected", Rejected), ("system", System) }
-            .Where(p => p.Item2 is not null).Select(p => $"{p.Item1}: '{p.Item2!.Replace("'", "''", StringComparison.Ordinal)}'"))}}}";
+            .Where(p => p.Item2 is [_, ..]).Select(p => $"{p.Item1}: '{p.Item2!.Replace("'", "''", StringComparison.Ordinal)}'"))}}}";
 
     /// <summary>What is missing; null where nothing is.</summary>
     internal string? FindProblem() =>
-        Chosen.Length == 0 ? "chosen is missing"
+        Chosen.Length == 0 && !NamesOnlyPrompts ? "chosen is missing"
         : Prompt is null && Rejected is null ? "prompt is missing: it may be left out only where chosen and rejected are whole dialogues"
         : null;
 }

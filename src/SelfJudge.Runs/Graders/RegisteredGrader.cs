@@ -39,3 +39,13 @@ internal sealed class RegisteredGrader(string name, IGrader grader, GraderRecipe
 
     public void Dispose() => (grader as IDisposable)?.Dispose();
 }
+
+/// <summary>Graders that a silo's operator has added since it started.</summary>
+internal interface IAddedGraders
+{
+    /// <summary>Null if there is none of that name.</summary>
+    RegisteredGrader? Find(string name);
+
+    /// <summary>The grader under its recipe's name; null unless the operator has added exactly this one.</summary>
+    RegisteredGrader? Find(GraderRecipe definition);
+}

@@ -11,7 +11,7 @@ namespace SelfJudge.Runs.Judging;
 /// The graders of a silo as a kind of judge. Only the silo's operator registers them, and a recipe only names them. So no caller can make a
 /// silo start a program or reach an address. A console is the operator of the silo that it starts for itself.
 /// </summary>
-internal sealed class GraderKind(IEnumerable<RegisteredGrader> registered) : JudgeKind
+internal sealed class GraderKind(IEnumerable<RegisteredGrader> registered, IAddedGraders? added = null) : JudgeKind
 {
     private readonly List<RegisteredGrader> _graders = [new(JudgeRef.Oracle.Word, new OracleGrader()), .. registered];
 
@@ -23,7 +23,12 @@ internal sealed class GraderKind(IEnumerable<RegisteredGrader> registered) : Jud
     private GradeLog? Log { get; init; }
 
     /// <summary>The same graders for one run.</summary>
-    public GraderKind Storing(GradeLog log) => new(_graders.Skip(1)) { Log = log };
+    public GraderKind Storing(GradeLog log, Recipe recipe)
+    {
+        CheckRegistered(recipe);
+        var own = recipe.Judge.Graders.Select(grader => added?.Find(grader)).OfType<RegisteredGrader>();
+        return new GraderKind([.. _graders.Skip(1), .. own], added) { Log = log };
+    }
 
     /// <exception cref="GraderException">The silo has no such grader.</exception>
     public IGrader Find(string name)
@@ -46,15 +51,16 @@ internal sealed class GraderKind(IEnumerable<RegisteredGrader> registered) : Jud
     /// <exception cref="RecipeException">The recipe has a grader that the silo does not have.</exception>
     public void CheckRegistered(Recipe recipe)
     {
-        foreach (var grader in recipe.Judge.Graders.Where(grader => grader.IsDefined))
+        foreach (var grader in recipe.Judge.Graders.Where(grader => grader.IsDefined && added?.Find(grader) is null))
             if (_graders.Find(own => own.Name == grader.Name)?.Definition?.IsSameAs(grader) != true)
                 throw new RecipeException($"judge.graders: {grader.Name}: a silo runs only the graders that its operator registered. "
-                    + $"Start it with --grader {grader.Name}=…, and give only the name here");
+                    + $"Start it with --grader {grader.Name}=…, and give only the name here"
+                    + (added is null ? "" : ". If its file was edited, 'resume RUN --cluster local' adds the new version"));
     }
 
     private static Candidates Trial(IReadOnlyList<Turn> prompt) => new(prompt, ["yes .", "no ."]);
 
-    private RegisteredGrader Registered(string name) => _graders.FindLast(grader => grader.Name == name)
+    private RegisteredGrader Registered(string name) => _graders.FindLast(grader => grader.Name == name) ?? added?.Find(name)
         ?? throw new GraderException($"there is no grader {name} on this silo, which has "
             + $"{(_graders.Count > 1 ? string.Join(", ", _graders.Skip(1).Select(grader => grader.Name)) : "none")}: "
             + $"start it with --grader {name}=…");

@@ -102,7 +102,7 @@ internal static class SvgChart
     private static (IReadOnlyList<double> Values, string Format) Ticks(double min, double max)
     {
         if (max - min < 1e-12)
-            (min, max) = (min - 0.5, max + 0.5);
+            (min, max) = min is >= 0 and <= 1 ? (0, 1) : (min - 0.5, max + 0.5);
         var raw = (max - min) / 4;
         var magnitude = Math.Pow(10, Math.Floor(Math.Log10(raw)));
         var step = new[] { 1, 2, 2.5, 5, 10 }.Select(f => f * magnitude).First(s => s >= raw - 1e-12);

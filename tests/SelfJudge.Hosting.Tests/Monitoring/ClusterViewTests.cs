@@ -59,6 +59,21 @@ public sealed class ClusterViewTests
         Assert.Equal("The cluster is idle: no device has work.", View([Sampling, .. Enumerable.Repeat(Idle, 5)]).Conclusion);
     }
 
+    [Fact]
+    public void A_job_is_not_given_the_bottleneck_of_another_and_mostly_idle_devices_have_none()
+    {
+        var view = View([Training], new PromptCell("job/0", "job", 0, "host", 4, PromptPhase.Sampling, "", 0)) with
+        {
+            Jobs = [Job("job", null), Job("trained", null), Job("taught", "waiting for labels at the page /runs/taught/label")],
+        };
+
+        Assert.Equal((Bottleneck.Training, Bottleneck.Sampling), (view.Bottleneck, view.About("job").Work));
+        Assert.Equal((Bottleneck.None, "This job stands still: it is waiting for labels."), view.About("taught"));
+        Assert.Equal(Bottleneck.None, View([Idle, Idle, Idle, Judging]).Bottleneck);
+
+        static JobSummary Job(string id, string? said) => new(id, JobKind.Run, id, Abstractions.RunState.Running, "", 0, 1, null, said);
+    }
+
     private ClusterView View(SiloSecond[] seconds, params PromptCell[] prompts)
     {
         var silo = new SiloReport(_time.GetUtcNow(), 2, 0, null, new DeviceReport("cpu", 0, false, 0, 0, 0, []), seconds, [], []);

@@ -10,7 +10,9 @@ using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using SelfJudge.Abstractions;
+using SelfJudge.Answering;
 using SelfJudge.Hosting.Access;
+using SelfJudge.Preferences.Data;
 using SelfJudge.Preferences.Recipes;
 
 namespace SelfJudge.Hosting;
@@ -67,7 +69,7 @@ internal static class PageAccess
             json.SerializerOptions.RespectNullableAnnotations = true;
             json.SerializerOptions.RespectRequiredConstructorParameters = true;
         });
-        // Whatever says nothing of its own is for those who may look.
+        // Routes without a policy need the role look.
         builder.Services.AddAuthorizationBuilder().SetFallbackPolicy(For(AccessRole.Look));
     }
 
@@ -80,6 +82,13 @@ internal static class PageAccess
             return next(context);
         });
         app.UseHostFiltering();
+        app.Use(async (context, next) =>
+        {
+            await next(context);
+            if (context.Response is { StatusCode: StatusCodes.Status404NotFound, HasStarted: false })
+                await Results.Text("There is no page at this address. / lists the jobs, and /cluster shows the cluster.\n")
+                    .ExecuteAsync(context);
+        });
         if (options.Tokens is null)
             return;
         app.UseAuthentication();
@@ -122,7 +131,7 @@ internal static class PageAccess
     {
         KeyNotFoundException => StatusCodes.Status404NotFound,
         UnauthorizedAccessException => StatusCodes.Status403Forbidden,
-        RecipeException or IOException or InvalidDataException => StatusCodes.Status400BadRequest,
+        RecipeException or IOException or InvalidDataException or UserError or DataException => StatusCodes.Status400BadRequest,
         OrleansException or TimeoutException => StatusCodes.Status503ServiceUnavailable,
         _ => null,
     };

@@ -5,9 +5,9 @@ namespace SelfJudge.Hosting;
 internal static class LineResponses
 {
     /// <summary>Sends JSON Lines. A failure on the way breaks the connection, so that nobody takes a part for the whole.</summary>
-    public static async Task WriteLines(this HttpResponse response, IAsyncEnumerable<string> lines)
+    public static async Task WriteLines(this HttpResponse response, IAsyncEnumerable<string> lines, string type = "application/jsonl")
     {
-        response.ContentType = "application/jsonl; charset=utf-8";
+        response.ContentType = $"{type}; charset=utf-8";
         try
         {
             await foreach (var line in lines)

@@ -1,5 +1,7 @@
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
+using SelfJudge.Answering;
+using SelfJudge.Answering.Answers;
 using SelfJudge.Hosting.Access;
 
 namespace SelfJudge.Hosting;
@@ -16,11 +18,27 @@ internal static class ClusterEndpoint
             Results.Json(catalog.Grains is { } grains ? await grains.AllBatches() : [], RunsEndpoint.Json));
         looking.MapGet("/api/batches/{batch}", async (string batch, RunCatalog catalog) =>
             Results.Json(await catalog.FindBatch(batch), RunsEndpoint.Json));
-        looking.MapGet("/batches/{batch}/results", async (string batch, HttpResponse response, RunCatalog catalog) =>
+        looking.MapGet("/batches/{batch}/results", async (string batch, string? form, HttpResponse response, RunCatalog catalog) =>
         {
             var found = await catalog.FindBatch(batch);
-            await response.WriteLines(catalog.Grains!.ResultsOf(found).Select(result => result.Lines[0]));
+            var file = await AnswerFile.Of(null, (form, found.Endpoint) switch
+            {
+                (null, _) => AnswerForm.Full,
+                ("short", null) => AnswerForm.Short,
+                ("csv", null) => AnswerForm.Csv,
+                _ => throw new UserError("form: write short or csv, and only for a batch of prompts"),
+            }, catalog.Grains!.PromptsOf(found));
+            var lines = catalog.Grains!.LinesOf(found, file);
+            await (file.Header is null ? response.WriteLines(lines)
+                : response.WriteLines(lines.Prepend('\uFEFF' + file.Header), "text/csv"));
         });
+        looking.MapGet("/api/grains", async (string? kind, string? silo, string? job, RunCatalog catalog) =>
+            Results.Json(await catalog.FindGrains(new GrainQuery(kind ?? "", silo ?? "", job ?? "")), RunsEndpoint.Json));
+        if (options.IsSupervised)
+            app.Private(AccessRole.Administer, options).MapPost("/cluster/silos", async (string? device, TimeProvider time) =>
+                (device ??= "cpu").Split(':') is ["cpu"] or ["cuda", ..]
+                    ? Results.Json(await LocalCluster.Add(device, null, time, CancellationToken.None), RunsEndpoint.Json)
+                    : throw new UserError("device: write cpu, cuda:0 and so on"));
         MapAction(AccessRole.Submit, "cancel", batch => batch.Cancel());
         MapAction(AccessRole.Submit, "resume", batch => batch.Resume());
         MapAction(AccessRole.Administer, "delete", batch => batch.Delete());

@@ -72,13 +72,28 @@ public sealed partial class ClusterPage;
 /// <summary>What one prompt grain is doing, or what it came to in a batch.</summary>
 public sealed partial class PromptPage;
 
-/// <summary>A batch: how far it is, its grains and its latest answers.</summary>
+/// <summary>A batch: how far it is, its grains and its answers.</summary>
 public sealed partial class BatchPage;
+
+/// <summary>The form for a new batch.</summary>
+public sealed partial class NewBatchPage;
+
+/// <summary>The activations of the cluster, by how long they have waited.</summary>
+public sealed partial class GrainsPage;
+
+/// <summary>One grain: its silo, state and recent calls.</summary>
+public sealed partial class GrainPage;
+
+/// <summary>One silo: its figures, grains and log.</summary>
+public sealed partial class SiloPage;
+
+/// <summary>A table of activations.</summary>
+public sealed partial class GrainTable;
 
 /// <summary>The state of a job or a silo, in a word and a colour.</summary>
 public sealed partial class StateBadge;
 
-/// <summary>A button that shows how to submit a batch.</summary>
+/// <summary>A button that leads to the form for a new batch.</summary>
 public sealed partial class SubmitHelp;
 
 /// <summary>What Razor makes of the imports of all pages.</summary>

@@ -16,6 +16,10 @@ internal static class PagesEndpoint
         pages.MapGet("/compare", renderer.Answer<ComparePage>);
         pages.MapGet("/cluster", renderer.Answer<ClusterPage>);
         pages.MapGet("/cluster/prompt", renderer.Answer<PromptPage>);
+        pages.MapGet("/cluster/grains", renderer.Answer<GrainsPage>);
+        pages.MapGet("/cluster/grain", renderer.Answer<GrainPage>);
+        pages.MapGet("/cluster/silo", renderer.Answer<SiloPage>);
+        pages.MapGet("/batches/new", renderer.Answer<NewBatchPage>);
         pages.MapGet("/batches/{batch}", renderer.Answer<BatchPage>);
         pages.MapGet("/runs/{run}", async (string run, HttpRequest request, RunCatalog runs) => PageRenderer.IsAskedFor(request)
             ? await renderer.Answer<RunPage>(request) : Results.Json(RunsEndpoint.Described(await runs.Find(run))));
@@ -26,6 +30,7 @@ internal static class PagesEndpoint
         app.MapLabels(options);
         pages.MapAssets();
         app.MapCluster(options);
+        app.MapNewBatches(options);
     }
 
     public static void MapAssets(this IEndpointRouteBuilder pages)

@@ -8,7 +8,7 @@ let events, token;
 
 // Changes only what differs, so that focus, scrolling, open details and typed text stay.
 function update(old, fresh) {
-  if (old.isEqualNode(fresh)) return;
+  if (old.isEqualNode(fresh) || old.dataset?.kept) return;
   if (old.nodeName !== fresh.nodeName || old.nodeType !== Node.ELEMENT_NODE || old.id !== fresh.id) return old.replaceWith(fresh);
   if (old.nodeName === "DETAILS") fresh.open = old.open;
   for (const name of old.getAttributeNames()) if (!fresh.hasAttribute(name)) old.removeAttribute(name);
@@ -41,14 +41,35 @@ function follow() {
   };
 }
 
-async function act({ post, ask, then }) {
-  if (!post || (ask && !confirm(ask))) return;
+async function request(post, body) {
   // The password that a browser remembers is good for looking only. Without tokens, a cookie may hold the user's key.
-  const send = (headers, credentials = "omit") => fetch(post, { method: "POST", credentials, headers });
+  const send = (headers, credentials = "omit") => fetch(post, { method: "POST", credentials, headers, body });
   let answer = await send({ "X-Requested-With": "pages" });
   if (answer.status === 403) answer = await send({ "X-Requested-With": "pages" }, "same-origin");
   if (answer.status === 401) answer = await send({ Authorization: `Bearer ${(token ??= prompt("Your token"))}` });
   if (answer.status === 401 || answer.status === 403) token = null;
+  return answer;
+}
+
+// A form's named fields go into the address, and its file or its text is the body.
+async function submit(form, button) {
+  const file = form.querySelector("[type=file]")?.files[0];
+  const query = new URLSearchParams([...new FormData(form)].filter(([, value]) => value !== ""));
+  if (file) query.set("name", file.name);
+  form.dataset.kept = button.disabled = true;
+  try {
+    const answer = await request(`${form.dataset.send}?${query}`, file ?? form.querySelector("textarea")?.value);
+    if (!answer.ok) throw new Error((await answer.text()) || "Your token does not allow that.");
+    location.assign(answer.headers.get("Location") ?? location.pathname);
+  } catch (error) {
+    form.querySelector("output").textContent = error.message;
+    button.disabled = false;
+  }
+}
+
+async function act({ post, ask, then }) {
+  if (!post || (ask && !confirm(ask))) return;
+  const answer = await request(post);
   // A second key press on a pair that has just been labelled.
   if (answer.status === 409 && post.includes("/label?")) return;
   if (!answer.ok) throw new Error((await answer.text()) || "Your token does not allow that.");
@@ -72,6 +93,11 @@ document.addEventListener("click", ({ target }) => act(target.closest("[data-pos
 document.addEventListener("keydown", event => {
   if (event.repeat || event.altKey || event.ctrlKey || event.metaKey) return;
   document.querySelector(`[aria-keyshortcuts="${CSS.escape(event.key)}" i]`)?.click();
+});
+document.addEventListener("submit", event => {
+  if (!event.target.dataset.send) return;
+  event.preventDefault();
+  submit(event.target, event.submitter);
 });
 document.addEventListener("visibilitychange", follow);
 live?.addEventListener("change", follow);

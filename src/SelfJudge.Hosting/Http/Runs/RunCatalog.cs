@@ -19,12 +19,17 @@ internal sealed class RunCatalog(Func<IEnumerable<RunFolder>> folders)
     /// <summary>Whether the cluster may be given runs. A console's own silo ends with its one run.</summary>
     public bool TakesRuns { get; init; }
 
+    /// <summary>Whether it is the cluster of <c>cluster up</c>, to which a page can add a silo.</summary>
+    public bool IsLocalCluster { get; init; }
+
     /// <summary>Those under way first, then the newest.</summary>
     public async Task<List<RunEntry>> List()
     {
         var known = Grains is { } grains ? await grains.GetGrain<IClusterGrain>(0).Runs() : [];
-        return [.. known.Select(run => RunEntry.Read(new RunFolder(run.Folder), run))
-            .Concat(folders().ExceptBy(known.Select(run => run.RunId), f => f.Id).Select(folder => RunEntry.Read(folder, null)))
+        // A cluster no longer lists a run that stopped long ago, but still knows how it ended.
+        var others = await Task.WhenAll(folders().ExceptBy(known.Select(run => run.RunId), f => f.Id).Select(folder =>
+            RunHolder.Of(folder) is { IsCluster: true } ? Find(folder.Id) : Task.FromResult(RunEntry.Read(folder, null))));
+        return [.. known.Select(run => RunEntry.Read(new RunFolder(run.Folder), run)).Concat(others)
             .OrderByDescending(run => (run.IsLive, run.Began))];
     }
 
@@ -51,6 +56,9 @@ internal sealed class RunCatalog(Func<IEnumerable<RunFolder>> folders)
 
     /// <summary>Null where there is no cluster.</summary>
     public async Task<ClusterView?> Look() => Grains is { } grains ? await grains.GetGrain<IClusterViewGrain>(0).Look() : null;
+
+    public async Task<GrainList> FindGrains(GrainQuery query) =>
+        Grains is { } grains ? await grains.GetGrain<IClusterViewGrain>(0).Find(query) : new GrainList([], 0, []);
 
     /// <summary>The curve that says most of a run's latest stage. A log is read again only if it has grown.</summary>
     public Trend? TrendOf(RunFolder run)

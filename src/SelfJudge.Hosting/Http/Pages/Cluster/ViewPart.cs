@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Components;
+using Microsoft.AspNetCore.WebUtilities;
 using SelfJudge.Grains.Monitoring;
 
 namespace SelfJudge.Hosting;
@@ -16,6 +17,10 @@ public abstract class ViewPart : ComponentBase
     private protected List<PromptCell> Prompts => field ??= [.. View.Prompts.Where(prompt => prompt.Job == Job)];
 
     private protected List<SiloView> Hosts => field ??= [.. View.Silos.Where(silo => silo.HasModelHost)];
+
+    private protected static string GrainsLink(string kind = "", string? silo = null, string? job = null, string? calls = null) =>
+        QueryHelpers.AddQueryString("/cluster/grains",
+            new Dictionary<string, string?> { ["kind"] = kind, ["silo"] = silo, ["job"] = job, ["calls"] = calls });
 
     private protected static string Lower(Enum value) => $"{value}".ToLowerInvariant();
 

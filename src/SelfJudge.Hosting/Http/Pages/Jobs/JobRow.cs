@@ -53,7 +53,7 @@ internal sealed record JobRow(JobKind Kind, string Id, string Name, string Link,
         $"{batch.Done:N0} of {batch.Total:N0} prompts" + (batch.SecondsLeft is { } left ? $" · {Amounts.Time(Math.Round(left))} left" : ""))
     {
         Result = Amounts.Count(batch.Done - batch.Failed, "answer"),
-        Remark = batch.Message ?? (batch.Failed == 0 ? "None failed" : $"{batch.Failed:N0} refused"),
+        Remark = batch.Message ?? batch.Warning ?? (batch.Failed == 0 ? "None failed" : $"{batch.Failed:N0} refused"),
         Action = ActionOf(LinkOf(batch), batch.IsActive, batch.State != RunState.Completed),
     };
 

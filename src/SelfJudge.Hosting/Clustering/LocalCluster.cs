@@ -2,9 +2,10 @@ using System.Text.Json;
 using SelfJudge.Answering;
 using SelfJudge.CommandLine;
 using SelfJudge.Modeling.Files;
+using SelfJudge.Modeling.Tensors;
 using SelfJudge.Runs.Folders;
 
-namespace SelfJudge.Client.Cluster;
+namespace SelfJudge.Hosting;
 
 /// <summary>A silo of the local cluster.</summary>
 /// <param name="Device">Null for a silo that only coordinates.</param>
@@ -15,12 +16,45 @@ internal sealed record LocalSilo(string Name, string? Device, int Workers)
 
     /// <summary>Why it could not be started; null if it was.</summary>
     public string? Problem { get; init; }
+
+    /// <summary>Where other silos reach it.</summary>
+    public string Address { get; init; } = "";
+
+    /// <summary>How its last process ended; null if none has.</summary>
+    public string? LastEnd { get; init; }
+
+    /// <summary>Whether it is to be removed.</summary>
+    public bool IsLeaving { get; init; }
 }
 
 /// <summary>What the supervisor of the local cluster tells other commands.</summary>
 /// <param name="ProcessId">The supervisor's.</param>
 /// <param name="Cluster">The address for consoles.</param>
-internal sealed record LocalClusterState(int ProcessId, string Cluster, TlsFiles? Tls, IReadOnlyList<LocalSilo> Silos);
+internal sealed record LocalClusterState(int ProcessId, string Cluster, TlsFiles? Tls, IReadOnlyList<LocalSilo> Silos)
+{
+    public Uri? Pages { get; init; }
+
+    /// <summary>The addresses of the silos that were removed. The cluster itself knows only that they are gone.</summary>
+    public IReadOnlyList<string> Removed { get; init; } = [];
+}
+
+/// <summary>What the next <c>cluster up</c> takes over.</summary>
+internal sealed record KeptCluster
+{
+    /// <summary>The options with which it was started.</summary>
+    public string[] Options { get; init; } = [];
+
+    /// <summary>The folder to which their paths refer.</summary>
+    public string Directory { get; init; } = ".";
+
+    public LocalClusterState? Last { get; init; }
+
+    /// <summary>The folders of the runs that the supervisor has stopped and will continue, by their ids.</summary>
+    public Dictionary<string, string> PausedRuns { get; init; } = [];
+
+    /// <summary>The unfinished batches when it went down, a line each.</summary>
+    public string[] Batches { get; init; } = [];
+}
 
 /// <summary>The folder of the cluster that <c>cluster up</c> starts. Commands and the supervisor talk through its files.</summary>
 internal static class LocalCluster
@@ -63,10 +97,15 @@ internal static class LocalCluster
         }
     }
 
+    public static KeptCluster Kept =>
+        File.Exists(KeptFile) ? JsonSerializer.Deserialize<KeptCluster>(File.ReadAllText(KeptFile), Json)! : new KeptCluster();
+
     public static bool IsToStop => File.Exists(StopFile);
 
     private static string LockFile => Path.Combine(Folder, "supervisor.lock");
     private static string StateFile => Path.Combine(Folder, "cluster.json");
+    private static string KeptFile => Path.Combine(Folder, "kept.json");
+
     private static string StopFile => Path.Combine(Folder, "stop");
     private static string Requests => Path.Combine(Folder, "requests");
 
@@ -74,11 +113,11 @@ internal static class LocalCluster
 
     /// <exception cref="UserError">The cluster is not up.</exception>
     public static LocalClusterState Require() => State ?? throw new UserError(IsUp ? "the local cluster is starting: ask again in a moment"
-        : $"no local cluster is up: start one with '{PastedCommand.Name} cluster up --detach', or name another with --cluster");
+        : "no local cluster is up: start one with 'selfjudge cluster up --detach', or name another with --cluster");
 
     /// <summary>Makes this process the supervisor, until the result is disposed.</summary>
     /// <exception cref="UserError">There is one already.</exception>
-    public static async Task<IDisposable> Supervise()
+    public static async Task<IDisposable> Supervise(TimeProvider time)
     {
         // The storage holds prompts and answers.
         if (OperatingSystem.IsWindows())
@@ -89,7 +128,7 @@ internal static class LocalCluster
         // Whoever looks whether the cluster is up holds the lock for an instant.
         for (var attempt = 0; held is null && attempt < 10; attempt++)
         {
-            await Task.Delay(TimeSpan.FromMilliseconds(20));
+            await Task.Delay(TimeSpan.FromMilliseconds(20), time);
             held = TryLock();
         }
         if (held is null)
@@ -102,11 +141,37 @@ internal static class LocalCluster
         return held;
     }
 
-    public static void Publish(LocalClusterState state) => AtomicFolder.WriteFile(StateFile, JsonSerializer.Serialize(state, Json));
+    /// <summary>Only the supervisor calls this.</summary>
+    public static void Keep(Func<KeptCluster, KeptCluster> change)
+    {
+        lock (Json)
+            AtomicFolder.WriteFile(KeptFile, JsonSerializer.Serialize(change(Kept), Json));
+    }
+
+    public static void Publish(LocalClusterState state)
+    {
+        Keep(kept => kept with { Last = state });
+        AtomicFolder.WriteFile(StateFile, JsonSerializer.Serialize(state, Json));
+    }
+
+    /// <summary>Has the supervisor start a model host, and waits until it has joined.</summary>
+    /// <exception cref="UserError">It did not start.</exception>
+    public static async Task<LocalSilo> Add(string device, int? workers, TimeProvider time, CancellationToken cancellation)
+    {
+        var silos = Require().Silos;
+        var name = Enumerable.Range(0, int.MaxValue).Select(i => $"host-{i}").First(free => silos.All(silo => silo.Name != free));
+        var share = Environment.ProcessorCount / (1 + silos.Count(silo => silo is { Device: TorchDevices.Cpu, Problem: null }));
+        Ask(new LocalSilo(name, device, workers ?? Math.Max(1, share)));
+        LocalSilo? added;
+        while ((added = Require().Silos.FirstOrDefault(silo => silo.Name == name)) is null)
+            await Task.Delay(TimeSpan.FromMilliseconds(100), time, cancellation);
+        return added.Problem is { } problem ? throw new UserError($"{name} did not start: {problem}") : added;
+    }
 
     public static void AskToStop() => File.WriteAllText(StopFile, "");
 
-    public static void AskToAdd(LocalSilo silo) =>
+    /// <summary>Asks the supervisor to add a silo, or to remove one that is leaving.</summary>
+    public static void Ask(LocalSilo silo) =>
         AtomicFolder.WriteFile(Path.Combine(Requests, $"{silo.Name}.json"), JsonSerializer.Serialize(silo, Json));
 
     /// <summary>The silos that were asked for since the last call.</summary>

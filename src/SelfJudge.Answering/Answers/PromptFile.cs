@@ -1,0 +1,136 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using System.Text.RegularExpressions;
+using SelfJudge.Answering.Models;
+using SelfJudge.Preferences.Data;
+using SelfJudge.Preferences.Recipes;
+using SelfJudge.Preferences.Templates;
+
+namespace SelfJudge.Answering.Answers;
+
+/// <summary>A prompt of a batch. A cluster stores it as one line.</summary>
+/// <param name="Id">The prompt's own id, as its row has it.</param>
+internal sealed record BatchPrompt(IReadOnlyList<PromptTurn> Turns, JsonElement? Id)
+{
+    /// <summary>Its row as graders get it; null without graders.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Row { get; init; }
+
+    /// <summary>Its row as the file has it. Earlier versions did not store that.</summary>
+    public JsonElement? Columns { get; init; }
+
+    /// <summary>Whether it is too long for the model, and loses its beginning.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsCut { get; init; }
+
+    public static BatchPrompt Of(IReadOnlyList<Turn> turns) => new(PromptTurn.Of(turns), null) { Row = turns[^1].Row };
+
+    public static BatchPrompt FromJson(string line) => JsonSerializer.Deserialize<BatchPrompt>(line, PromptResult.Json)!;
+
+    public string ToJson() => JsonSerializer.Serialize(this, PromptResult.Json);
+
+    public List<Turn> ToTurns() =>
+        [.. Turns.Select((turn, i) => new Turn(turn.Role, turn.Content) { Row = i + 1 < Turns.Count ? null : Row })];
+}
+
+/// <summary>The prompts of a batch. What comes from a pipe or a page is kept in a temporary file, because it is read more than once.
+/// </summary>
+internal sealed partial class PromptFile(string path, string name, ColumnPaths? columns) : IDisposable
+{
+    private const int CutsNamed = 5, CheckedAtOnce = 10_000;
+
+    private readonly SortedSet<int> _cut = [];
+
+    public string Name => name;
+
+    private DirectoryInfo? Temporary { get; init; }
+
+    /// <param name="named">A file, a folder, a pipe, or - for standard input.</param>
+    public static async Task<PromptFile> Open(string named, ColumnPaths? columns, CancellationToken cancellation)
+    {
+        var isStandard = named is "-" or "/dev/stdin";
+        await using var stream = isStandard ? Console.OpenStandardInput() : File.Exists(named) ? File.OpenRead(named) : null;
+        return stream is { CanSeek: false } ? await Receive(stream, isStandard ? "stdin" : named, columns, cancellation)
+            : new PromptFile(named, named, columns);
+    }
+
+    /// <param name="name">Its ending tells the format. Without one, the content does.</param>
+    public static async Task<PromptFile> Receive(Stream stream, string name, ColumnPaths? columns, CancellationToken cancellation)
+    {
+        var folder = Directory.CreateTempSubdirectory("selfjudge-prompts-");
+        try
+        {
+            var file = Path.Combine(folder.FullName, "prompts");
+            await using (var copy = File.Create(file))
+                await stream.CopyToAsync(copy, cancellation).WaitAsync(cancellation);
+            var kept = file + (Ending().Match(name) is { Success: true } ending ? ending.Value : EndingOf(file, columns is not null));
+            File.Move(file, kept);
+            return new PromptFile(kept, name, columns) { Temporary = folder };
+        }
+        catch
+        {
+            folder.Delete(recursive: true);
+            throw;
+        }
+    }
+
+    /// <summary>Reads all prompts once, and says what is noteworthy. Returns their number.</summary>
+    /// <param name="model">It is asked for after the first rows were read, so that a wrong file is reported before a model is fetched.
+    /// </param>
+    /// <exception cref="DataException">A row is malformed.</exception>
+    public int Check(Func<SubmittedModel> model)
+    {
+        var report = new DataReport();
+        var count = 0;
+        try
+        {
+            foreach (var some in PreferenceFiles.StreamQuestions(path, report, columns, false).Select(r => r.Prompt).Chunk(CheckedAtOnce))
+            {
+                model().CheckRoles(some);
+                _cut.UnionWith(model().CutPrompts(some, model().Sampling.MaxNewTokens).Select(place => count + place));
+                count += some.Length;
+            }
+        }
+        catch (DataException e) when (Temporary is not null)
+        {
+            throw new DataException(e.Message.Replace(path, name, StringComparison.Ordinal));
+        }
+
+        foreach (var note in report.Notes)
+            Notes.Say($"note: {note.Replace(path, name, StringComparison.Ordinal)}");
+        if (_cut.Count > 0)
+            Notes.Say($"warning: {_cut.Count} " + (_cut.Count == 1 ? "prompt is too long for the model and loses its"
+                : "prompts are too long for the model and lose their")
+                + $" beginning: index {string.Join(", ", _cut.Take(CutsNamed))}{(_cut.Count > CutsNamed ? ", …" : "")}");
+        return count;
+    }
+
+    /// <summary>The prompts that <see cref="Check"/> has seen.</summary>
+    public IEnumerable<BatchPrompt> Read(SubmittedModel model) =>
+        PreferenceFiles.StreamQuestions(path, new DataReport(), columns, model.Graders is not null).Select((row, index) =>
+            BatchPrompt.Of(row.Prompt) with { Id = row.Id, Columns = row.Columns, IsCut = _cut.Contains(index) });
+
+    public void Dispose() => Temporary?.Delete(recursive: true);
+
+    private static string EndingOf(string file, bool hasColumns)
+    {
+        using var reader = new StreamReader(file);
+        var start = new char[4096];
+        return new string(start, 0, reader.ReadBlock(start)).TrimStart(' ', '\t', '\r', '\n') switch
+        {
+            ['\u001F', ..] => ".jsonl.gz",
+            ['P', 'A', 'R', '1', ..] => ".parquet",
+            var text when JsonStart().IsMatch(text) => ".json",
+            var text => hasColumns || Header().IsMatch(text) ? ".csv" : ".txt",
+        };
+    }
+
+    [GeneratedRegex(@"\.(jsonl?|csv|tsv|txt|parquet|xlsx|ods)(\.gz)?\z", RegexOptions.IgnoreCase)]
+    private static partial Regex Ending();
+
+    [GeneratedRegex(@"\A([\[{]\s*)+""")]
+    private static partial Regex JsonStart();
+
+    [GeneratedRegex("""\A([^\n]*[,;\t])?"?prompt"?[,;\t\r\n]""", RegexOptions.IgnoreCase)]
+    private static partial Regex Header();
+}

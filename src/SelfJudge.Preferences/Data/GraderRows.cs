@@ -1,0 +1,38 @@
+using System.Text.Json.Nodes;
+using SelfJudge.Preferences.Settings;
+using SelfJudge.Preferences.Templates;
+
+namespace SelfJudge.Preferences.Data;
+
+/// <summary>A row as graders get it: with the same columns, names and types from every format.</summary>
+internal static class GraderRows
+{
+    /// <summary>The prompt with its row in its last turn.</summary>
+    public static IReadOnlyList<Turn> Attach(IReadOnlyList<Turn> prompt, SourceRow row, int revision, DataReport report) =>
+        [.. prompt.SkipLast(1), prompt[^1] with { Row = JsonOf(row, revision, report) }];
+
+    private static string JsonOf(SourceRow row, int revision, DataReport report)
+    {
+        var read = row.Value!.Value;
+        var original = row.Original!.Value;
+        var typed = row.Types?.Typed.Where(column => !column.Equals("prompt", StringComparison.OrdinalIgnoreCase)).ToList() ?? [];
+        if (typed.Count > 0 && revision < Revisions.Fourth)
+        {
+            report.Note($"graders get the columns {string.Join(", ", typed)} as text; --set revision={Revisions.Fourth} gives them "
+                + "numbers and truth values", row.File);
+            typed.Clear();
+        }
+
+        // A column that a layout reads has been put into lower case. Graders find it under both names.
+        var recased = original.EnumerateObject().Where(column => !read.Has(column.Name)).ToList();
+        if (typed.Count + recased.Count == 0)
+            return read.GetRawText();
+        var columns = JsonObject.Create(read)!;
+        foreach (var column in recased)
+            columns[column.Name] = columns[column.Name.ToLowerInvariant()]?.DeepClone();
+        foreach (var column in typed)
+            foreach (var name in new[] { column, read.Has(column) ? column : column.ToLowerInvariant() })
+                columns[name] = row.Types!.ValueOf(column, $"{original.Value(column)}");
+        return columns.ToJsonString();
+    }
+}
