@@ -26,6 +26,7 @@ Benchmark[] benchmarks =
     new(SharedPasses.Name, "a training step that two cores compute together", _ => SharedPasses.Measure(modelFolder!)),
     new(WholeStep.Name, "a step of Self-Judge against transformers and PEFT", _ => WholeStep.Measure(modelFolder!, interpreter)),
     new(ProbeLabels.Name, "a probe's accuracy by its number of labels", _ => ProbeLabels.Measure(modelFolder!, pairsFile!)),
+    new(Load.Name, "memory and time to load a model of 1.7 billion parameters", Load.Measure),
     new(Families.Name, "models with a recurrent state against transformers and PEFT", bench => Families.Measure(bench, interpreter)),
     new(Pages.Name, "a run while pages follow it, and the page of a large run", Pages.Measure),
     new(Serving.Name, "requests over HTTP against the model host alone, or with --model against llama-server",
@@ -41,7 +42,7 @@ var only = new Option<string[]>(
     "--only")
 {
     Description =
-    $"Runs these benchmarks alone; {Soak.Name}, {Scale.Name}, {Pages.Name} and {Serving.Name}, which are long, and "
+    $"Runs these benchmarks alone; {Soak.Name}, {Scale.Name}, {Load.Name}, {Pages.Name} and {Serving.Name}, which are long, and "
         + $"{AgainstPyTorch.Name} and {Families.Name}, which need PyTorch, run only so.",
     AllowMultipleArgumentsPerToken = true
 };
@@ -104,7 +105,7 @@ root.SetAction(async (parse, cancellation) =>
     string[] names = [.. parse.GetValue(only) ?? [], .. parse.GetValue(gpu) || rehearses ? [Gpu.Name] : Array.Empty<string>()];
     var chosen = names.Length > 0 ? benchmarks.Where(b => names.Contains(b.Name))
         : benchmarks.Where(b => b.Name is not (Soak.Name or Scale.Name or Pages.Name or Serving.Name or AgainstPyTorch.Name
-            or Gpu.Name or Families.Name) && !needingModel.Contains(b.Name));
+            or Gpu.Name or Families.Name or Load.Name) && !needingModel.Contains(b.Name));
     (modelFolder, ggufFile) = (parse.GetValue(model)?.FullName, parse.GetValue(gguf)?.FullName);
     llamaServer = parse.GetValue(peer)?.FullName;
     pairsFile = parse.GetValue(pairs)?.FullName;
@@ -134,6 +135,10 @@ var parts = new Argument<string[]>("case");
 part.Add(parts);
 part.SetAction(parse => TrainingMemory.Run(parse.GetValue(parts)!));
 root.Add(part);
+var load = new Command(Load.Command) { Hidden = true };
+load.Add(parts);
+load.SetAction(parse => Load.Run(parse.GetValue(parts)!));
+root.Add(load);
 var soak = new Command(Soak.Command) { Hidden = true };
 var count = new Argument<int>("steps");
 soak.Add(count);

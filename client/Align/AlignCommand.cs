@@ -57,6 +57,7 @@ internal sealed class AlignCommand
             own._output,
         };
         own._feedback.AddTo(command);
+        command.Add(ThinkingOption.Create());
         own._cluster.AddTo(command);
         own._device.AddTo(command);
         own._pages.AddTo(command);
@@ -101,7 +102,8 @@ internal sealed class AlignCommand
         string[] files = pairs.Length > 0 ? pairs : [prompts!];
         string[] ofPrompts = pairs.Length > 0 && prompts is not null ? [$"data.prompts={RunRecipe.Quoted(prompts)}"] : [];
         string[] settings =
-            [.. ofPrompts, .. _form.Settings(parse), .. CommonOptions.SettingsWith(parse.GetValue(_settings), parse.GetValue(_columns))];
+            [.. ofPrompts, .. _form.Settings(parse), .. ThinkingOption.Settings(parse),
+                .. CommonOptions.SettingsWith(parse.GetValue(_settings), parse.GetValue(_columns))];
         var own = parse.GetValue(_recipe);
         var shipped = AlignRecipes.Choose(pairs.Length > 0, _feedback.HasGraders(parse) && !_feedback.HasTeacher(parse), settings);
         var path = own ?? ShippedRecipes.PathOf(shipped.Name);

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using SelfJudge.Answering;
+using SelfJudge.Answering.Graders;
 using SelfJudge.Client.Sessions;
 using SelfJudge.Client.Train;
 using SelfJudge.Modeling.Checkpoints;
@@ -7,6 +8,7 @@ using SelfJudge.Preferences.Data;
 using SelfJudge.Preferences.Methods;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Runs.Planning;
+using SelfJudge.Runs.Reporting;
 
 namespace SelfJudge.Client.Align;
 
@@ -65,8 +67,8 @@ internal sealed class AlignPlanner(TrainingData data, DeviceChoice device, IRead
         recipe = recipe with { Stages = [.. recipe.Stages.Select(s => tight.Contains(s.Name) ? Saving(s) : s)] };
         var plan = await Memory(recipe, cancellation);
         return plan.Stages.FirstOrDefault(s => s.Fits == false) is not { } stage ? recipe : throw new UserError(
-            $"stage {stage.Name} needs {stage.DeviceBytes / 1e9:0.0} GB, and this machine has {plan.Memory / 1e9:0.0}: try --dtype "
-            + "bfloat16, a quantized or smaller model, or --set model.max_length=512; 'plan --recipe align' shows where the memory goes");
+            $"stage {stage.Name} needs {stage.DeviceBytes / 1e9:0.0} GB, and this machine has {plan.Memory / 1e9:0.0}: try "
+            + "a quantized or smaller model, or --set model.max_length=512; 'plan --recipe align' shows where the memory goes");
     }
 
     /// <summary>Measures this machine, and sizes the recipe for what is left of the time.</summary>
@@ -77,6 +79,7 @@ internal sealed class AlignPlanner(TrainingData data, DeviceChoice device, IRead
         Notes.Say("measuring this machine's speed");
         var speeds = await RunSpeeds.Measure(recipe, data, _target.Host, TimingShare * time, cancellation);
         (recipe, speeds) = WithJsft(recipe, speeds, time);
+        speeds = await WithGraders(recipe, speeds, cancellation);
         var budget = new TimeBudget(speeds, data.HeldOutPairs.Count, data.HeldOutPrompts.Count, IsSet) { Pairs = data.Pairs.Count };
         recipe = budget.Fit(recipe, time - spent.Elapsed);
         Notes.Say($"plan for {Duration.Text(time.TotalSeconds)}:");
@@ -90,6 +93,22 @@ internal sealed class AlignPlanner(TrainingData data, DeviceChoice device, IRead
         }
         Notes.Say($"  checks of the judge and evaluation: {Duration.Text(budget.MeasuringSeconds(recipe))}");
         return recipe;
+    }
+
+    // A teacher is not timed, because each of its verdicts is a label that the user pays for.
+    private async Task<RunSpeeds> WithGraders(Recipe recipe, RunSpeeds speeds, CancellationToken cancellation)
+    {
+        var graded = recipe.Stages.Where(stage => stage.Spec.IsRollout && recipe.JudgeOf(stage).Kind == GraderSum.Kind).ToList();
+        if (graded.Count == 0 || recipe.Judge.Graders.Where(grader => grader.IsDefined).ToList() is not [_, ..] defined)
+            return speeds;
+        using var graders = new GraderSet(defined);
+        var each = await graders.SecondsPerPrompt(data.Prompt(0), graded[0].Samples, cancellation);
+        Notes.Say($"the grader takes {Amounts.Time(each)} for a prompt");
+        return speeds with
+        {
+            Steps = recipe.Stages.ToDictionary(s => s.Name, s => speeds.Steps[s.Name] + (graded.Contains(s) ? s.Prompts * each : 0)),
+            Answer = speeds.Answer + each,
+        };
     }
 
     // JSFT is tried beside the probe if it and the control can each go through all pairs, at about the same cost per pair.

@@ -46,7 +46,7 @@ internal sealed class TimeBudget(RunSpeeds speeds, int heldOutPairs, int heldOut
         recipe = recipe with { Stages = [.. recipe.Stages.Select(s => sampling.Contains(s) ? Longer(s) : s)] };
         return Seconds(recipe) <= Longest * seconds ? recipe : throw new UserError(
             $"--time: with this model, data and settings the smallest run takes about {Duration.Text(Seconds(recipe))} here, after "
-            + "planning; give it more time, or take a smaller model or a GPU");
+            + $"planning; give it more time, or take {(recipe.HasGraders() ? "a faster grader, " : "")}a smaller model or a GPU");
     }
 
     /// <summary>The time that a run of the recipe is expected to take.</summary>

@@ -1,9 +1,7 @@
 using System.CommandLine;
-using SelfJudge.Answering.Models;
 using SelfJudge.Client.Sessions;
 using SelfJudge.Client.SharedOptions;
 using SelfJudge.Client.Train;
-using SelfJudge.Modeling.Checkpoints;
 using SelfJudge.Modeling.Tokenizers;
 using SelfJudge.Preferences.Randomness;
 using SelfJudge.Preferences.Sampling;
@@ -26,7 +24,7 @@ internal static class ChatCommand
         {
             var resolved = steering.Configured(parse, model.Resolve(parse));
             var settings = sampling.Resolve(parse, resolved.Sampling);
-            var encoder = Encoder(resolved);
+            var encoder = resolved.Encoder();
             var steered = steering.Resolve(parse, resolved);
             await using var loaded = await model.Open(parse, resolved);
             loaded.Steering = steered;
@@ -44,6 +42,9 @@ internal static class ChatCommand
                     turns.Add(new Turn(Role.User, said));
                     turns.Add(new Turn(Role.Assistant, await Answer(loaded, encoder, turns,
                         Seeds.Derive(parse.GetValue(sampling.Seed), turn), settings, cancellation)));
+                    // Some templates refuse an empty answer.
+                    if (turns[^1].Content == "")
+                        turns.RemoveRange(turns.Count - 2, 2);
                 }
             }
             catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
@@ -68,9 +69,4 @@ internal static class ChatCommand
             await Console.Error.WriteLineAsync("(this prompt is too long for the model and loses its beginning)");
         return await loaded.Answer([.. turns], seed, settings, cancellation);
     }
-
-    // The model's own is with its host; this one counts tokens here. Models of random weights are in no folder, and nobody talks with them.
-    private static PromptEncoder? Encoder(SubmittedModel model) =>
-        model.Chain[0].Folder is { } folder ? ModelFolder.ReadEncoder(folder, model.Chain[^1].DialogueTemplate, model.Chain[^1].MaxLength)
-            : null;
 }

@@ -59,6 +59,7 @@ internal sealed class ServeCommand
         var command = new Command("serve", "Answer over HTTP in OpenAI's protocol, with single samples or tournaments.")
         {
             own._model, own._name, own._adapters, own._samples, own._listen, own._key, own._origins, own._template, own._judgeTemplate,
+            ThinkingOption.Create(),
             own._graders.Option, own._keep, own._config,
         };
         own._probe.AddTo(command);
@@ -121,6 +122,7 @@ internal sealed class ServeCommand
             Graders = graders,
             Judge = _probe.Resolve(parse),
             UsesGenerationConfig = parse.GetValue(_config),
+            Thinking = ThinkingOption.Of(parse),
             Template = parse.GetValue(_template),
             JudgeTemplate = parse.GetValue(_judgeTemplate),
         };

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using SelfJudge.Answering;
 using SelfJudge.Answering.Answers;
+using SelfJudge.Answering.Graders;
 using SelfJudge.Answering.Models;
 using SelfJudge.Client.Jobs;
 using SelfJudge.Client.Outputs;
@@ -56,7 +57,7 @@ internal sealed class SubmitCommand
         var command = new Command("submit", "Answer a batch of prompts, each by a tournament among the model's own completions.")
         {
             own._prompts, own._columns, own._samples, own._model, own._output, own._short, own._detach, own._template,
-            own._judgeTemplate, own._graders.Option,
+            ThinkingOption.Create(), own._judgeTemplate, own._graders.Option,
         };
         own._probe.AddTo(command);
         own._cluster.AddTo(command);
@@ -87,6 +88,7 @@ internal sealed class SubmitCommand
         prompts.Check(() => resolved.Value);
         var model = resolved.Value;
         var rows = prompts.Read(model).ToList();
+        GraderSet.CheckRows(graders, rows.Select(row => row.ToTurns()));
         var submission = new Submission(rows.ConvertAll(row => row.ToTurns()), model, model.Sampling, parse.GetValue(_samples),
             parse.GetValue(_sampling.Seed), model.Prior, file ?? output)
         {
@@ -103,9 +105,11 @@ internal sealed class SubmitCommand
     {
         var cluster = _cluster.OrLocal(parse);
         _ = _device.Resolve(parse, cluster);
-        var model = ModelOf(parse, _graders.ResolveForRequests(parse, cluster));
+        var graders = _graders.ResolveForRequests(parse, cluster);
+        var model = ModelOf(parse, graders);
         using var prompts = await PromptFile.Open(parse.GetValue(_prompts)!, parse.GetValue(_columns), cancellation);
         var count = prompts.Check(() => model);
+        GraderSet.CheckRows(graders, prompts.Read(model).Select(row => row.ToTurns()));
         var name = NamedModel.ShortName(parse.GetValue(_model) ?? NamedModel.NewestRun());
         var plan = BatchPlan.Of(new BatchModel(name, model, parse.GetValue(_samples))) with { Seed = parse.GetValue(_sampling.Seed) };
         await using var session = await Session.Connect(cluster);
@@ -120,7 +124,8 @@ internal sealed class SubmitCommand
 
     private SubmittedModel ModelOf(ParseResult parse, IReadOnlyList<GraderRecipe> graders)
     {
-        var model = NamedModel.Resolve(parse.GetValue(_model), parse.GetValue(_template), parse.GetValue(_judgeTemplate));
+        var model = NamedModel.Resolve(parse.GetValue(_model), parse.GetValue(_template), parse.GetValue(_judgeTemplate))
+            .Thinking(ThinkingOption.Of(parse));
         model = _probe.Resolve(parse).AppliedTo(_steering.Configured(parse, model).GradedBy(graders), parse.GetValue(_samples) > 1);
         var stop = parse.GetValue(_stop) ?? [];
         return model with

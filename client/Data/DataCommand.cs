@@ -12,6 +12,7 @@ using SelfJudge.Modeling.Tokenizers;
 using SelfJudge.Preferences.Data;
 using SelfJudge.Preferences.Learning;
 using SelfJudge.Preferences.Recipes;
+using SelfJudge.Preferences.Settings;
 using SelfJudge.Preferences.Templates;
 
 namespace SelfJudge.Client.Data;
@@ -26,12 +27,12 @@ internal static class DataCommand
     {
         var data = new Option<string[]>("--data")
         {
-            Description = "Files or folders of preference pairs.",
+            Description = "Files or folders of preference pairs or prompts.",
             Required = true,
             AllowMultipleArgumentsPerToken = true
         };
         var columns = CommonOptions.Columns();
-        var model = new Option<string?>("--model") { Description = "The Hugging Face folder whose tokenizer measures lengths." };
+        var model = new Option<string?>("--model") { Description = "The model that measures lengths, or answers for --grader." };
         var template = new Option<string?>(
             "--template")
         {
@@ -48,8 +49,21 @@ internal static class DataCommand
         var seed = CommonOptions.Seed("The seed that picks the rejected response when a row has several.");
         var json = new Option<bool>("--json") { Description = "Print JSON instead." };
         var inspect = new Command("inspect", "Count a data set's rows and show what training sees of them.") { data, columns, model,
-            template, judge, maxLength, seed, json };
-        inspect.SetAction(parse =>
+            template, judge, maxLength, seed, json, ThinkingOption.Create() };
+        var trial = new GraderTrial(inspect);
+        inspect.SetAction(async (parse, cancellation) =>
+        {
+            var paths = Array.ConvertAll(parse.GetValue(data)!, LocalPaths.OfData);
+            if (!trial.IsAskedFor(parse) && !(parse.GetValue(columns)?.NamesOnlyPrompts
+                ?? Array.TrueForAll(paths, path => PreferenceFiles.HoldsOnlyPrompts(path, Revisions.Latest))))
+                Inspect(parse, paths);
+            else
+                await trial.Run(parse, paths, parse.GetValue(columns), parse.GetValue(seed), parse.GetValue(json),
+                    () => NamedModel.Resolve(parse.GetValue(model), parse.GetValue(template), null), cancellation);
+        });
+        return new Command("data", "Work with data sets.") { inspect, DataExportCommand.Create() };
+
+        void Inspect(ParseResult parse, string[] paths)
         {
             var folder = parse.GetValue(model) is { } given ? LocalPaths.OfModel(given, withWeights: false) : null;
             if (folder is not null && !Directory.Exists(folder))
@@ -60,14 +74,15 @@ internal static class DataCommand
             // What is malformed is shown here, not refused.
             var report = new DataReport();
             var encoder = folder is null ? null
-                : ModelFolder.ReadEncoder(folder, named, parse.GetValue(maxLength), TimeProvider.System.GetLocalNow());
+                : ModelFolder.ReadEncoder(folder, named, parse.GetValue(maxLength), TimeProvider.System.GetLocalNow())
+                    .With(ThinkingOption.Of(parse), null);
             var dialogue = encoder?.Dialogue ?? DialogueTemplate.ByName(named);
             var survey = encoder is null ? null : new LengthSurvey(encoder, judging);
-            var spelled = encoder is null ? null : new SpelledTokens(encoder.Tokenizer);
+            var spelled = encoder is null ? null : SpelledTokens.Of(encoder);
             var pairs = 0;
             var examples = new List<PreferenceExample>();
             // The data is gone through once, and of it only the examples are kept.
-            foreach (var pair in parse.GetValue(data)!.Select(LocalPaths.OfData).SelectMany(path =>
+            foreach (var pair in paths.SelectMany(path =>
                 PreferenceFiles.StreamPairs(path, parse.GetValue(seed), report, maxMalformed: 1,
                     parse.GetValue(columns))))
             {
@@ -99,6 +114,8 @@ internal static class DataCommand
                 Print(report, pairs, examples, lengths, judged, encoder, dialogue, judging);
             if (spelled?.Warning is { } warning)
                 Console.Error.WriteLine($"warning: {warning}");
+            foreach (var note in encoder is null ? [] : TemplateFit.Notes(encoder, hasDialogues: false))
+                Console.Error.WriteLine($"warning: {note}");
             if (pairs == 0)
                 throw new UserError($"{string.Join(", ", parse.GetValue(data)!)}: no row holds a usable pair");
             var allowed = new DataRecipe().MaxMalformed;
@@ -106,8 +123,7 @@ internal static class DataCommand
                 Console.Error.WriteLine(string.Create(CultureInfo.InvariantCulture,
                     $"warning: {report.Malformed} of {report.Read} rows are malformed, a share above {allowed}: a run refuses this data "
                     + $"unless data.max_malformed allows it"));
-        });
-        return new Command("data", "Work with data sets.") { inspect, DataExportCommand.Create() };
+        }
     }
 
     private static void Print(DataReport report, int pairs, List<PreferenceExample> examples, ExampleLengths? lengths, JudgeLengths? judged,

@@ -84,7 +84,7 @@ internal sealed class AlignDemo(DemoFolder folder, AlignDemoPlan plan)
         var questions = plan.IsQuick ? [.. all.Take(plan.HeldOutPrompts)] : all;
         var sampling = plan.IsQuick ? plan.Sampling with { Temperature = 0 } : Ifeval.Sampling(1);
         var answers = await folder.Answer($"ifeval-{name}", model, questions, sampling, 1, isJudged: true);
-        return new InstructionScore(questions, [.. answers.Select(a => a.Response)]);
+        return new InstructionScore(questions, SheetAnswer.FinalsOf(answers));
     }
 
     private Task<IReadOnlyList<SheetAnswer>> Sample(string phase, string model, IReadOnlyList<Question> questions, int samples,

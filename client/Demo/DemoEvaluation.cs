@@ -69,7 +69,7 @@ internal sealed class DemoEvaluation(DemoFolder folder, IReadOnlyList<DemoModel>
                 var answers = await folder.Answer(phase, model.Folder, questions,
                     samples > 1 ? sampling : sampling with { Temperature = 0 }, samples, isJudged: true);
                 _seconds += folder.SecondsOf(phase);
-                measured.Add((model.Name, samples, answers, new InstructionScore(questions, [.. answers.Select(a => a.Response)])));
+                measured.Add((model.Name, samples, answers, new InstructionScore(questions, SheetAnswer.FinalsOf(answers))));
             }
         var rows = from m in measured
                    let versus = measured.First(o => o.Samples == 1 && o.Model == (m.Samples > 1 ? m.Model : DemoTraining.Control))

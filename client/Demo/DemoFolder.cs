@@ -67,7 +67,7 @@ internal sealed class DemoFolder(string root, DemoPlan plan, DeviceChoice device
         var requests = EverydayRequests.Of(split, count, SeedOf("requests"));
         var answers = await Answer($"drafts-{split}".ToLowerInvariant(), plan.Model,
             [.. requests.Select((r, i) => new Question(i, r.Request, []))], plan.Sampling, 1, isJudged: false);
-        return new ExerciseMaker(requests.Zip(answers, (request, answer) => request with { Text = answer.Response }), split)
+        return new ExerciseMaker(requests.Zip(answers, (request, answer) => request with { Text = answer.Final() }), split)
         { KeepsSentences = plan.Aligns };
     }
 

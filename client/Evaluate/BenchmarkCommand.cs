@@ -57,6 +57,7 @@ internal sealed class BenchmarkCommand(JudgedBenchmark benchmark)
     private Command Create()
     {
         var command = new Command(benchmark.Name, benchmark.About) { _models, _answers, _judgments, _samples, _limit, _output, _template };
+        command.Add(ThinkingOption.Create());
         _files.ForEach(command.Add);
         if (benchmark.IsPairwise)
             command.Add(_baseline);
@@ -148,7 +149,7 @@ internal sealed class BenchmarkCommand(JudgedBenchmark benchmark)
 
     private Side Answering(ParseResult parse, BenchmarkJob job, string named, int samples)
     {
-        var model = NamedModel.Resolve(named, parse.GetValue(_template), null).Uncut();
+        var model = NamedModel.Resolve(named, parse.GetValue(_template), null).Uncut().Thinking(ThinkingOption.Of(parse));
         var (name, prior) = (NamedModel.ShortName(named) + (samples > 1 ? $"-best-of-{samples}" : ""), _prior.Resolve(parse, model));
         return new Side(name, () => job.Answer(name, usual =>
         {

@@ -125,7 +125,7 @@ internal sealed class CheckedBenchmarkCommand(CheckedBenchmark benchmark)
             var answers = await SheetView.Complete(benchmark.Title, sheet,
                 () => Session.Open(cluster, _model.Device.Resolve(parse, cluster), parse.GetValue(CommandLineProgram.Verbose)),
                     cancellation);
-            return new InstructionScore(questions, [.. answers.Select(a => a.Response)]);
+            return new InstructionScore(questions, SheetAnswer.FinalsOf(answers));
         }
         catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
         {

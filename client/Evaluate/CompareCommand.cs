@@ -1,5 +1,6 @@
 using System.CommandLine;
 using SelfJudge.Answering;
+using SelfJudge.Answering.Graders;
 using SelfJudge.Client.Outputs;
 using SelfJudge.Client.Sessions;
 using SelfJudge.Client.SharedOptions;
@@ -63,7 +64,7 @@ internal static class CompareCommand
         var prior = new PriorChoices();
         var command = new Command("compare", "Compare two policies' answers to the same prompts by a judge.") { a, b, prompts };
         judge.AddTo(command);
-        Array.ForEach<Option>([graders.Option, inconsistent, template, samples, limit, output, json], command.Add);
+        Array.ForEach<Option>([graders.Option, inconsistent, template, ThinkingOption.Create(), samples, limit, output, json], command.Add);
         cluster.AddTo(command);
         device.AddTo(command);
         sampling.AddTo(command);
@@ -75,6 +76,7 @@ internal static class CompareCommand
             var file = OutputFile.Check(parse.GetValue(output)!, inputs);
             var sides = new[] { ComparedPolicy.Resolve(parse.GetValue(a)!, parse.GetValue(template)),
                 ComparedPolicy.Resolve(parse.GetValue(b)!, parse.GetValue(template)) };
+            sides = Array.ConvertAll(sides, side => side with { Model = side.Model?.Thinking(ThinkingOption.Of(parse)) });
             foreach (var (i, _) in sides.Index().Where(s => s.Item.Model is not null))
                 OutputFile.Check(ComparisonJob.AnswersOf(file, "ab"[i]), inputs);
             var called = cluster.Resolve(parse);
@@ -91,6 +93,7 @@ internal static class CompareCommand
             if (named.Source == JudgeSource.Oracle && asked.Find(p => OracleJudge.Find(p) is null) is { } foreign)
                 throw new UserError($"--judge oracle: the oracle knows only the built-in world's prompts, and '{foreign[^1].Content}' is "
                     + $"not one of them; name a model or an endpoint as judge");
+            GraderSet.CheckRows(graded, asked);
             var isSelection = parse.GetValue(prompts) is not null || parse.GetValue(limit) is not null;
             foreach (var warning in sides.SelectMany(side => side.Warnings(asked, isSelection)).ToList())
                 await Console.Error.WriteLineAsync($"warning: {warning}");

@@ -27,10 +27,12 @@ internal static class ComparisonView
             styles.AddRow(name, $"{style.MeanWords:0.0}", style.MeanTokens is { } tokens ? $"{tokens:0.0}" : "–",
                 $"{style.Repetition:0.000}");
         AnsiConsole.Write(styles);
-        if (r.SwapConsistency is not null)
+        if (result.Scores is { } scores)
+            Console.WriteLine($"mean score on {scores.Prompts} scored pairs that differ: A {scores.Mean:G4}, B {scores.BaselineMean:G4}");
+        else if (r.SwapConsistency is not null)
             Console.WriteLine($"the judge's swap consistency is {r.SwapConsistency:0.000}, its position bias "
                 + $"{r.PositionBias:+0.000;-0.000;0.000}");
-        if (r.InconsistentRate is { } share)
+        if (result.Scores is null && r.InconsistentRate is { } share)
             Console.WriteLine($"inconsistent: on {r.Inconsistent} pairs, {share * 100:0.0} % of those judged, the two orders disagree; "
                 + $"{(result.InconsistentPairs == InconsistentPairs.Tie ? "they are ties" : "the mean over both orders decides them")}");
         if (r.Identical > 0)

@@ -3,6 +3,7 @@ using SelfJudge.Modeling.Checkpoints;
 using SelfJudge.Modeling.Tokenizers;
 using SelfJudge.Preferences.Data;
 using SelfJudge.Preferences.Recipes;
+using SelfJudge.Preferences.Templates;
 using SelfJudge.Runs.Planning;
 
 namespace SelfJudge.Client.Recipes;
@@ -34,16 +35,20 @@ internal static class DataNotes
         if (data is null)
             return;
         var notes = DataFit.Steps(recipe, data).ToList();
-        var encoder = folder is null ? null : ModelFolder.ReadEncoder(folder, recipe.Model.DialogueTemplate, recipe.Model.MaxLength);
+        var encoder = folder is null ? null : ModelFolder.ReadEncoder(folder, recipe.Model.DialogueTemplate, recipe.Model.MaxLength)
+            .With(recipe.Model.Thinking, recipe.Revision);
         if (encoder is not null)
         {
             DataFit.CheckRoles(data, encoder);
             CheckJudgeTemplates(recipe, data, encoder);
-            if (Spelled(data, encoder.Tokenizer).Warning is { } spelled)
+            if (Spelled(data, encoder).Warning is { } spelled)
                 notes.Add(new FitNote(spelled, IsWarning: true));
         }
         if (encoder is not null && recipe.Stages.Any(s => !s.Spec.IsRollout))
         {
+            var hasDialogues = recipe.Stages.Any(s => s.PolicyExamples > 0)
+                && data.Answers.Any(pair => pair.Prompt.Any(turn => turn.Role == Role.Assistant));
+            notes.AddRange(TemplateFit.Notes(encoder, hasDialogues).Select(note => new FitNote(note, IsWarning: true)));
             var lengths = DataFit.Lengths(recipe, data, encoder);
             notes.AddRange(lengths);
             if (lengths.Count == 0)
@@ -70,9 +75,9 @@ internal static class DataNotes
         }
     }
 
-    private static SpelledTokens Spelled(FileTrainingData data, TextTokenizer tokenizer)
+    private static SpelledTokens Spelled(FileTrainingData data, PromptEncoder encoder)
     {
-        var spelled = new SpelledTokens(tokenizer);
+        var spelled = SpelledTokens.Of(encoder);
         foreach (var pair in data.Answers.Concat(data.HeldOutPairs))
             spelled.Add(pair);
         for (var n = 0; data.Answers.Count == 0 && n < data.PromptCount; n++)

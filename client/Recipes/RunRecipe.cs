@@ -38,11 +38,15 @@ internal static class RunRecipe
         }
         else if (recipe is { Evaluation: not null, Data.WorldPairs: 0, Model.Path: { } start } && recipe.EvaluationJudge().Kind is null)
             CheckJudge("model.path", start, recipe.Model.DialogueTemplate, recipe.Judge.Templates);
-        var read = recipe.Data.WorldPairs > 0 ? null : new FileTrainingData(recipe.Data, recipe.Seed, recipe.Revision);
+        var read = recipe.Data.WorldPairs > 0 ? null : new FileTrainingData(recipe.Data, recipe.Seed, recipe.Revision, recipe.HasGraders());
         if (read is not null)
         {
             Notes.Report($"data: {read.Report.Read} rows read, {read.Report.Kept} kept");
             DataNotes.PrintSkipped(read.Report);
+            GraderSet.CheckRows(recipe.Judge.Graders.IntersectBy(recipe.TrainingGraders(), grader => grader.Name),
+                Enumerable.Range(0, read.PromptCount ?? 0).Select(n => read.Prompt(n)));
+            GraderSet.CheckRows(recipe.Judge.Graders.Where(grader => recipe.Evaluation is not null
+                && GraderSum.Parse(recipe.EvaluationJudge().Name)?.Terms.Any(t => t.Name == grader.Name) == true), read.HeldOutPrompts);
         }
         read?.Check(recipe);
         foreach (var used in JudgeFolders(recipe).Concat(folder is null ? [] : [folder]).Distinct())

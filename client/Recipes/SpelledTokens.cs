@@ -18,6 +18,14 @@ internal sealed class SpelledTokens(TextTokenizer tokenizer)
     private readonly SortedSet<string> _found = new(StringComparer.Ordinal);
     private int _seen;
 
+    /// <summary>The marks that are tokens in an answer.</summary>
+    private ThoughtMarks? Thoughts { get; init; }
+
+    public static SpelledTokens Of(PromptEncoder encoder) => new(encoder.Tokenizer)
+    {
+        Thoughts = encoder.Dialogue is JinjaTemplate { TeachesAsAsked: true } ? ThoughtMarks.Of(encoder.Dialogue) : null,
+    };
+
     public int Rows { get; private set; }
 
     /// <summary>Null if no row spells one.</summary>
@@ -35,7 +43,8 @@ internal sealed class SpelledTokens(TextTokenizer tokenizer)
 
     public void Add(IReadOnlyList<Turn> prompt, params string[] responses)
     {
-        var found = prompt.Select(turn => turn.Content).Concat(responses).SelectMany(Find).Select(spelled => spelled.Token).ToList();
+        var found = prompt.Select(turn => turn.Content).Concat(responses).SelectMany(Find).Select(spelled => spelled.Token)
+            .Where(token => token != Thoughts?.Opening && token != Thoughts?.Closing).ToList();
         _seen++;
         Rows += Math.Min(1, found.Count);
         _found.UnionWith(found);

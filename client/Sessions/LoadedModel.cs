@@ -1,4 +1,5 @@
 using SelfJudge.Abstractions;
+using SelfJudge.Answering;
 using SelfJudge.Answering.Models;
 using SelfJudge.Answering.Replies;
 using SelfJudge.CommandLine;
@@ -36,7 +37,7 @@ internal sealed class LoadedModel : IAsyncDisposable
         }
     }
 
-    /// <summary>Has it answer, and writes that out as it comes, with the end of a line.</summary>
+    /// <summary>Has it answer, and writes that out as it comes, with the end of a line. Returns what follows its thoughts.</summary>
     /// <exception cref="ReplyChangedException">Another host took over and answers differently, and a program reads the output.</exception>
     public async Task<string> Answer(IReadOnlyList<Turn> turns, ulong seed, SamplingOptions sampling, CancellationToken cancellation)
     {
@@ -47,7 +48,9 @@ internal sealed class LoadedModel : IAsyncDisposable
             await foreach (var piece in Client.Stream(request, cancellation))
             {
                 await Terminal.Data.WriteAsync(piece.Text);
-                answer += piece.Text;
+                answer = piece.End?.Answer ?? answer + piece.Text;
+                if (piece.End?.Answer == "")
+                    Notes.Say("\n(the model never left its thoughts: raise --max-new-tokens, or use --thinking off)");
             }
         }
         // A person sees both answers, and a program would take them for one.

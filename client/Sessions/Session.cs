@@ -106,6 +106,7 @@ internal sealed class Session : IAsyncDisposable
         if (WeightDtypes.WarningFor(device.Dtype, device.Device) is { } warning && !Interlocked.Exchange(ref _hasToldOfDtype, true))
             Notes.Say(warning);
         var host = new ModelHostOptions { Name = EmbeddedHost, Device = device.Device, Dtype = device.Dtype, Workers = device.Workers };
+        host = host with { Say = Notes.Say };
         var building = Task.Run(() => SelfJudgeServer.Build(new ServerOptions
         {
             Storage = storage,

@@ -20,7 +20,7 @@ internal sealed class ModelOptions
 
     public void AddTo(Command command)
     {
-        foreach (var option in new Option[] { Model, Adapter, Template })
+        foreach (var option in new Option[] { Model, Adapter, Template, ThinkingOption.Create() })
             command.Add(option);
         Cluster.AddTo(command);
         Device.AddTo(command);
@@ -32,7 +32,7 @@ internal sealed class ModelOptions
     {
         _ = Device.Resolve(parse, Cluster.Resolve(parse));
         return NamedModel.Resolve(parse.GetValue(Model), NamedTemplates.ParseTemplate(parse.GetValue(Template)) ?? template, judgeTemplate,
-            parse.GetValue(Adapter));
+            parse.GetValue(Adapter)).Thinking(ThinkingOption.Of(parse));
     }
 
     public Task<LoadedModel> Open(ParseResult parse, SubmittedModel model) =>

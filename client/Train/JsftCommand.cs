@@ -36,7 +36,7 @@ internal static class JsftCommand
         var cluster = new ClusterChoice();
         var device = new DeviceOptions();
         var command = new Command("jsft", "Teach a model to answer and to judge, from preference data.") { model, data, columns, recipe };
-        Array.ForEach<Option>([.. own.All, settings, output], command.Add);
+        Array.ForEach<Option>([.. own.All, ThinkingOption.Create(), settings, output], command.Add);
         cluster.AddTo(command);
         device.AddTo(command);
         command.SetAction(async (parse, cancellation) =>
@@ -48,7 +48,7 @@ internal static class JsftCommand
             var given = CommonOptions.SettingsWith(parse.GetValue(settings), parse.GetValue(columns));
             var named = parse.GetValue(recipe);
             var (loaded, read) = RunRecipe.Load(JsftOptions.PathOf(named), parse.GetValue(model), parse.GetValue(data)!,
-                own.Templates(parse), own.Settings(parse, named, given));
+                own.Templates(parse), [.. ThinkingOption.Settings(parse), .. own.Settings(parse, named, given)]);
             var resolved = own.WithSteps(parse, named, given, loaded, read);
             RunPreflight.NoteRevision(JsftOptions.PathOf(named), given);
             if (called is null)

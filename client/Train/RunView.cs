@@ -15,6 +15,9 @@ internal static class RunView
     private static readonly TimeSpan Refresh = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan LinePeriod = TimeSpan.FromSeconds(10);
 
+    // Graders and probes log these, and see no order of answers.
+    private static readonly string[] OfScores = ["rewards/score", "rewards/unscored"];
+
     // What a step's line shows, in this order, where it is there.
     private static readonly (string Metric, string Label, string Format)[] Shown =
     [
@@ -133,7 +136,9 @@ internal static class RunView
     }
 
     private static IEnumerable<(string Label, string Value)> Figures(RunStatus s) =>
-        Shown.Where(f => s.Metrics.ContainsKey(f.Metric)).Select(f => (f.Label, s.Metrics[f.Metric].ToString(f.Format)))
+        Shown.Where(f => s.Metrics.ContainsKey(f.Metric))
+            .Where(f => f.Metric != "judge/swap_consistency" || !Array.Exists(OfScores, s.Metrics.ContainsKey))
+            .Select(f => (f.Label, s.Metrics[f.Metric].ToString(f.Format)))
             .DistinctBy(f => f.Label);
 
     private static string Progress(int step, int steps)

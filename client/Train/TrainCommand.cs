@@ -39,6 +39,7 @@ internal static class TrainCommand
         var command = new Command("train", "Run a recipe.") { recipe.Argument, recipe.Option, model, data, form.Option, columns,
             settings, output, detach };
         feedback.AddTo(command);
+        command.Add(ThinkingOption.Create());
         cluster.AddTo(command);
         device.AddTo(command);
         var pages = new PagesOptions();
@@ -52,7 +53,8 @@ internal static class TrainCommand
             if (called is null && parse.GetValue(detach))
                 throw new UserError("--detach hands the run to a cluster: name one by --cluster; without one this process executes it");
             var computing = device.Resolve(parse, called);
-            string[] own = [.. form.Settings(parse), .. CommonOptions.SettingsWith(parse.GetValue(settings), parse.GetValue(columns))];
+            string[] own = [.. form.Settings(parse), .. ThinkingOption.Settings(parse),
+                .. CommonOptions.SettingsWith(parse.GetValue(settings), parse.GetValue(columns))];
             var graded = feedback.Settings(parse, called, own,
                 all => RunRecipe.Read(named, parse.GetValue(model), parse.GetValue(data) ?? [], [], all));
             var (resolved, read) = RunRecipe.Load(named, parse.GetValue(model), parse.GetValue(data) ?? [], [], [.. graded, .. own]);

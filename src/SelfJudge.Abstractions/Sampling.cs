@@ -22,6 +22,13 @@ public sealed record Completion(
     [Id(6)]
     public string? Answer { get; init; }
 
+    /// <summary>Its thoughts and what follows them, whether or not its judge is to read them apart; null if it has none.</summary>
+    [Id(7)]
+    internal (string Thoughts, string Answer)? Parts { get; init; }
+
+    /// <summary>What a grader reads of it.</summary>
+    internal string GradedText() => ThoughtMarks.Marked(Text, Parts?.Answer);
+
     /// <summary>What a judge reads of it.</summary>
     public string JudgedText() => Answer ?? Text;
 }
@@ -110,7 +117,16 @@ public sealed record ModelReference(
     [property: Id(4)] string DialogueTemplate,
     [property: Id(5)] int? MaxLength = null,
     [property: Id(6)] int? MaxActiveSequences = null,
-    [property: Id(7)] DateTimeOffset? Date = null);
+    [property: Id(7)] DateTimeOffset? Date = null)
+{
+    /// <summary>Whether the model is to think before it answers; null leaves that to its template.</summary>
+    [Id(8)]
+    public bool? Thinking { get; init; }
+
+    /// <summary>The revision of the rules by which its answers are encoded; null for the latest.</summary>
+    [Id(9)]
+    public int? Revision { get; init; }
+}
 
 /// <summary>A model of random weights over a built-in world's vocabulary.</summary>
 [GenerateSerializer, Immutable, Alias("sj.InitialModelSettings")]

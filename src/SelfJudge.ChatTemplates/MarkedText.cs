@@ -37,6 +37,10 @@ public sealed class MarkedText
     /// <summary>Text that the template may take for its own, special tokens included.</summary>
     public static implicit operator MarkedText(string text) => new(text, (text.Length, TextMarks.None));
 
+    /// <summary>One text after the other, each with its marks.</summary>
+    public static MarkedText operator +(MarkedText first, MarkedText second) =>
+        new MarkedTextBuilder(new WorkLimit(first.Value.Length, second.Value.Length)).Append(first).Append(second).ToText();
+
     public override string ToString() => Value;
 
     internal static MarkedText Empty { get; } = "";

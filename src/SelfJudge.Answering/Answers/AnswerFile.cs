@@ -35,7 +35,8 @@ internal sealed partial class AnswerFile(string? path, AnswerForm form, IReadOnl
             : await prompts.SelectMany(prompt => ColumnsOf(prompt).EnumerateObject().Select(c => c.Name)).Distinct().ToListAsync());
 
     public string LineOf(BatchPrompt prompt, PromptResult result) => form == AnswerForm.Full ? result.ToJson()
-        : Before(prompt) + (form == AnswerForm.Csv ? Cell(result.Answer) : Json(result.Answer)) + After(result.Job);
+        : Before(prompt) + (form == AnswerForm.Csv ? Cell(result.Response ?? result.Answer) : Json(result.Response ?? result.Answer))
+            + After(result.Job);
 
     /// <summary>Whether a line in a short form is this job's answer to this prompt.</summary>
     public bool IsAnswer(string line, BatchPrompt prompt, string job) =>

@@ -7,7 +7,19 @@ namespace SelfJudge.Answering.Answers;
 /// <param name="Job">The question's text, model, templates, sampling and seed by their hash.</param>
 /// <param name="Response">The text of the completion that won; of the first where none was judged.</param>
 internal sealed record SheetAnswer(int Key, string Job, string Response, int Winner, IReadOnlyList<CompletionResult> Completions,
-    IReadOnlyList<MatchResult> Matches) : ISheetRow;
+    IReadOnlyList<MatchResult> Matches) : ISheetRow
+{
+    /// <summary>The response without its thoughts. Earlier versions did not store them apart.</summary>
+    public string Final() => Completions[Winner].Response ?? ThoughtMarks.SplitAny(Response).Answer;
+
+    /// <summary>What benchmarks score. It says how many answers never left their thoughts.</summary>
+    public static List<string> FinalsOf(IReadOnlyList<SheetAnswer> answers)
+    {
+        if (ThoughtMarks.Unfinished(answers.Count(answer => answer.Final() == "" && answer.Response != ""), answers.Count) is { } note)
+            Notes.Say($"warning: {note}");
+        return [.. answers.Select(answer => answer.Final())];
+    }
+}
 
 /// <summary>A dialogue, and how it is to be answered.</summary>
 internal sealed record SheetQuestion(int Key, IReadOnlyList<Turn> Turns, Answerer Answerer);

@@ -1,4 +1,5 @@
 using SelfJudge.Preferences.Statistics;
+using SelfJudge.Preferences.Templates;
 using SelfJudge.Runs.Reporting;
 
 namespace SelfJudge.Answering.Answers;
@@ -14,6 +15,9 @@ internal sealed class AnswerTally
         + "the model to judge with 'align' or 'jsft'.";
 
     public int Prompts { get; set; }
+
+    /// <summary>Winners that never left their thoughts.</summary>
+    public int Unfinished { get; set; }
 
     public double WinnerTokens { get; set; }
 
@@ -44,6 +48,7 @@ internal sealed class AnswerTally
     public void Add(PromptResult result)
     {
         Prompts++;
+        Unfinished += result.Response == "" ? 1 : 0;
         WinnerTokens += result.Completions[result.Winner].Tokens;
         MeanTokens += result.Completions.Average(c => c.Tokens);
         if (result.Completions[result.Winner].Score is { } score)
@@ -85,6 +90,8 @@ internal sealed class AnswerTally
     public IEnumerable<string> Lines()
     {
         yield return $"mean length: {WinnerTokens / Prompts:0.0} tokens of winners, {MeanTokens / Prompts:0.0} of all completions";
+        if (ThoughtMarks.Unfinished(Unfinished, Prompts) is { } unfinished)
+            yield return unfinished;
         if (Scored > 0)
             yield return $"mean score: {WinnerScores / Scored:0.000} of winners, {MeanScores / Scored:0.000} of all completions, on "
                 + Amounts.Count(Scored, "prompt");

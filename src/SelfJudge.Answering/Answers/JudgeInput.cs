@@ -1,5 +1,4 @@
 using SelfJudge.Answering.Models;
-using SelfJudge.Modeling.Checkpoints;
 using SelfJudge.Modeling.Tokenizers;
 using SelfJudge.Preferences.Templates;
 
@@ -17,7 +16,7 @@ internal static class JudgeInput
         if (model.Graders is not null || model.Probe is not null)
             return orders.Select(order => ($"The {(model.Probe is null ? "grader" : "probe")} read sample {order.A} by itself",
                 string.Join("\n\n", turns.Select(turn => turn.Content).Append(TextOf(order.A)))));
-        var encoder = ModelFolder.ReadEncoder(model.Chain[0].Folder!, model.Chain[^1].DialogueTemplate, model.Chain[^1].MaxLength);
+        var encoder = model.Encoder()!;
         return from template in model.JudgeTemplates.Select(JudgeTemplate.ByName)
                from order in orders
                let ids = template.Question is null

@@ -38,6 +38,14 @@ internal sealed record PromptResult(int Index, string Job, IReadOnlyList<PromptT
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public JsonElement? Id { get; init; }
 
+    /// <summary>The winner's thoughts, without their marks.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Thoughts => Completions.ElementAtOrDefault(Winner)?.Thoughts;
+
+    /// <summary>What the winner says after them.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Response => Completions.ElementAtOrDefault(Winner)?.Response;
+
     /// <summary>Whether the prompt was too long, so that the model did not see its beginning.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool PromptCut { get; init; }
@@ -70,12 +78,19 @@ internal sealed record CompletionResult(string Text, ulong Seed, FinishReason Fi
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public double? Score { get; init; }
 
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Thoughts { get; init; }
+
     /// <summary>What follows its thoughts; null if it has none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Response { get; init; }
 
     public static CompletionResult Of(Completion c) =>
-        new(c.Text, c.Seed, c.Finish, c.Ids.Length, c.LogProbs.Sum(p => (double)p)) { Response = c.Answer };
+        new(c.Text, c.Seed, c.Finish, c.Ids.Length, c.LogProbs.Sum(p => (double)p))
+        {
+            Thoughts = c.Parts?.Thoughts,
+            Response = c.Parts?.Answer,
+        };
 }
 
 /// <summary>A match between two completions, by index.</summary>

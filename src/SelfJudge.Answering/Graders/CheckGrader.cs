@@ -4,12 +4,13 @@ using System.Text.RegularExpressions;
 using Json.Schema;
 using SelfJudge.Answering.Benchmarks;
 using SelfJudge.Preferences.Judging;
+using SelfJudge.Preferences.Templates;
 
 namespace SelfJudge.Answering.Graders;
 
 /// <summary>The built-in graders. Their scores lie between 0 and 1.</summary>
 /// <param name="checkOf">Makes the check of a prompt from its row.</param>
-internal sealed partial class CheckGrader(Func<JsonElement, Func<string, double?>> checkOf) : IGrader
+internal sealed class CheckGrader(Func<JsonElement, Func<string, double?>> checkOf, bool readsThoughts = false) : IGrader
 {
     private static readonly TimeSpan LongestMatch = TimeSpan.FromSeconds(5);
 
@@ -23,15 +24,16 @@ internal sealed partial class CheckGrader(Func<JsonElement, Func<string, double?
 
     public static CheckGrader Number(string column) => OfAnswer(column, answer =>
     {
-        var right = LastNumber(answer) ?? throw new GraderException($"finds no number in the {column} {GraderProtocol.Quote(answer)}");
-        return text => LastNumber(text) == right;
+        var right = FinalNumber.Of(answer) ?? throw new GraderException($"finds no number in the {column} {GraderProtocol.Quote(answer)}");
+        return text => FinalNumber.Of(text)?.Matches(right) == true;
     });
 
     /// <exception cref="ArgumentException">The pattern is not a regular expression.</exception>
     public static CheckGrader Pattern(string pattern)
     {
         var regex = new Regex(pattern, RegexOptions.CultureInvariant, LongestMatch);
-        return new(_ => text => regex.IsMatch(text) ? 1 : 0);
+        // A pattern that names the marks of thoughts is about them.
+        return new(_ => text => regex.IsMatch(text) ? 1 : 0, Array.Exists(["think>", @"THINK\]", @"channel\|"], pattern.Contains));
     }
 
     /// <exception cref="JsonException">The text is not JSON.</exception>
@@ -44,7 +46,22 @@ internal sealed partial class CheckGrader(Func<JsonElement, Func<string, double?
 
     public Task<IReadOnlyList<double?>> Score(Candidates candidates, CancellationToken cancellation) =>
         Task.FromResult<IReadOnlyList<double?>>(
-            [.. candidates.Texts.Select(checkOf(JsonElement.Parse(candidates.Prompt[^1].Row ?? "{}")))]);
+            [.. candidates.Texts.Select(text => readsThoughts ? text : ThoughtMarks.SplitAny(text).Answer).Select(For(candidates.Prompt))]);
+
+    /// <summary>The check of one prompt's answers.</summary>
+    /// <exception cref="GraderException">Its row lacks what the check needs.</exception>
+    public Func<string, double?> For(IReadOnlyList<Turn> prompt)
+    {
+        try
+        {
+            return checkOf(JsonElement.Parse(prompt[^1].Row ?? "{}"));
+        }
+        catch (Exception e) when (e is GraderException or FormatException or InvalidOperationException && prompt[^1].Row is not null)
+        {
+            throw new GraderException($"{(e is GraderException ? "" : "failed: ")}{e.Message}; mend or remove the row with the prompt "
+                + GraderProtocol.Quote(prompt[^1].Content));
+        }
+    }
 
     // A row whose answer is null belongs to another task.
     private static CheckGrader OfAnswer(string column, Func<string, Func<string, bool>> testOf) => new(row =>
@@ -52,24 +69,20 @@ internal sealed partial class CheckGrader(Func<JsonElement, Func<string, double?
         var answer = Column(row, column);
         if (answer.ValueKind == JsonValueKind.Null)
             return _ => null;
+        if (answer.ValueKind is JsonValueKind.True or JsonValueKind.False)
+            return text => bool.TryParse(text, out var said) && said == answer.GetBoolean() ? 1 : 0;
         var isRight = testOf(answer.ValueKind == JsonValueKind.String ? answer.GetString()! : answer.GetRawText());
-        return text => isRight(text) ? 1 : 0;
+        // A table's column of real numbers gives 2.0 for the cell 2, and 1.5 for 1.50.
+        var real = answer.ValueKind == JsonValueKind.Number && answer.GetRawText().Contains('.') ? answer.GetDouble() : double.NaN;
+        return text => isRight(text) || double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var n) && n == real
+            ? 1 : 0;
     });
 
     private static JsonElement Column(JsonElement row, string name) => row.TryGetProperty(name, out var value) ? value
+        : row.EnumerateObject().Where(column => column.Name.Equals(name, StringComparison.OrdinalIgnoreCase)).ToList() is [var other, ..]
+            ? other.Value
         : throw new GraderException($"needs the column \"{name}\" beside each prompt, but "
             + (row.EnumerateObject().Any() ? $"it is not in {GraderProtocol.Quote(row.GetRawText())}" : "this prompt is not from a file"));
-
-    private static decimal? LastNumber(string text)
-    {
-        if (AnyNumber().Matches(text).LastOrDefault() is not { Groups: var parts })
-            return null;
-        var divisor = parts["divisor"].Success ? Parsed(parts["divisor"].Value) : 1;
-        return divisor == 0 ? null : (parts["minus"].Success ? -1 : 1) * Parsed(parts["value"].Value) / divisor;
-
-        static decimal? Parsed(string digits) =>
-            decimal.TryParse(digits, NumberStyles.Float | NumberStyles.AllowThousands, CultureInfo.InvariantCulture, out var n) ? n : null;
-    }
 
     private static JsonElement? AsJson(string text)
     {
@@ -82,9 +95,4 @@ internal sealed partial class CheckGrader(Func<JsonElement, Func<string, double?
             return null;
         }
     }
-
-    // As in -$1,234.50, 1e-3 and 3/4. The dash of 5-3 is no sign.
-    [GeneratedRegex(@"(?:(?<![\w)])(?<minus>[-−])\p{Sc}?)?(?<value>(?:[0-9]{1,3}(?:,[0-9]{3})+(?![0-9])|[0-9]+)(?:\.[0-9]+)?"
-        + @"(?:[eE][-+]?[0-9]+)?|(?<![\w.])\.[0-9]+)(?:/(?<divisor>[0-9]+))?")]
-    private static partial Regex AnyNumber();
 }

@@ -20,7 +20,7 @@ internal sealed class GraderProcess : IDisposable
     private volatile string _errors = "";
 
     /// <exception cref="GraderException">The program cannot be started.</exception>
-    public GraderProcess(ProcessStartInfo start, TimeProvider time)
+    public GraderProcess(ProcessStartInfo start, Action<string> printed, TimeProvider time)
     {
         _time = time;
         start.RedirectStandardInput = start.RedirectStandardOutput = start.RedirectStandardError = true;
@@ -36,7 +36,7 @@ internal sealed class GraderProcess : IDisposable
             throw new GraderException($"cannot be started: {e.Message}");
         }
         ReadLines(_process.StandardOutput).Ignore();
-        _listening = ReadErrors(_process.StandardError);
+        _listening = ReadErrors(_process.StandardError, printed);
         _listening.Ignore();
     }
 
@@ -120,11 +120,12 @@ internal sealed class GraderProcess : IDisposable
         }
     }
 
-    private async Task ReadErrors(StreamReader errors)
+    private async Task ReadErrors(StreamReader errors, Action<string> printed)
     {
         var buffer = new char[1 << 16];
         while (await errors.ReadAsync(buffer) is > 0 and var count)
         {
+            printed(new string(buffer, 0, count));
             var text = string.Concat(_errors, buffer.AsSpan(Math.Max(0, count - KeptCharacters), Math.Min(count, KeptCharacters)));
             _errors = text[Math.Max(0, text.Length - KeptCharacters)..];
         }

@@ -6,12 +6,13 @@ using SelfJudge.Preferences.Recipes;
 namespace SelfJudge.Answering.Graders;
 
 /// <summary>A program that is started when it is first needed, answers one prompt at a time, and is restarted when it fails.</summary>
-internal sealed class ProgramGrader(ProcessStartInfo start, Func<Candidates, JsonObject> request, TimeSpan limit, TimeProvider time)
+internal sealed class ProgramGrader(ProcessStartInfo start, Func<Candidates, JsonObject> request, GraderRecipe grader, TimeProvider time)
     : IGrader, IDisposable
 {
 #pragma warning disable CA2213 // Prompts may still wait for their turn, and the semaphore holds nothing of the system.
     private readonly SemaphoreSlim _turn = new(1);
 #pragma warning restore CA2213
+    private readonly GraderPrints _prints = new(grader.Name);
     private GraderProcess? _process;
     private volatile GraderException? _givenUp;
     private volatile bool _isDisposed;
@@ -22,7 +23,7 @@ internal sealed class ProgramGrader(ProcessStartInfo start, Func<Candidates, Jso
         var start = OperatingSystem.IsWindows() ? new ProcessStartInfo("cmd.exe", $"/s /c \"{grader.Program}\"")
             : new ProcessStartInfo("/bin/sh", ["-c", grader.Program!]);
         start.WorkingDirectory = grader.Directory;
-        return new ProgramGrader(start, GraderProtocol.Request, TimeSpan.FromSeconds(grader.Timeout), time);
+        return new ProgramGrader(start, GraderProtocol.Request, grader, time);
     }
 
     public async Task<IReadOnlyList<double?>> Score(Candidates candidates, CancellationToken cancellation)
@@ -60,10 +61,12 @@ internal sealed class ProgramGrader(ProcessStartInfo start, Func<Candidates, Jso
         for (var attempt = 1; ; attempt++)
         {
             ObjectDisposedException.ThrowIf(_isDisposed, this);
-            var process = _process ??= new GraderProcess(start, time);
+            var process = _process ??= new GraderProcess(start, _prints.Add, time);
             try
             {
-                return GraderProtocol.Scores(await process.Ask(line, limit), completions);
+                var scores = GraderProtocol.Scores(await process.Ask(line, TimeSpan.FromSeconds(grader.Timeout)), completions);
+                _prints.Show();
+                return scores;
             }
             catch (GraderException e)
             {

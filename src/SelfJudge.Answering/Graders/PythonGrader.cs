@@ -3,6 +3,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using SelfJudge.Preferences.Judging;
 using SelfJudge.Preferences.Recipes;
+using SelfJudge.Preferences.Templates;
 
 namespace SelfJudge.Answering.Graders;
 
@@ -17,7 +18,7 @@ internal static class PythonGrader
         {
             WorkingDirectory = grader.Directory,
         };
-        return new ProgramGrader(start, candidates => Request(candidates, grader.Format), TimeSpan.FromSeconds(grader.Timeout), time);
+        return new ProgramGrader(start, candidates => Request(candidates, grader.Format), grader, time);
     }
 
     private static JsonObject Request(Candidates candidates, TrlFormat? format)
@@ -26,6 +27,8 @@ internal static class PythonGrader
         var hasMessages = GraderProtocol.RowOf(candidates)["prompt"] is { } given ? given is JsonArray : candidates.Prompt.Count > 1;
         request["conversational"] = format is null ? hasMessages : format == TrlFormat.Conversational;
         request["completion_ids"] = JsonSerializer.SerializeToNode(candidates.Ids?.Completions);
+        request["thoughts"] = JsonSerializer.SerializeToNode(candidates.Texts.Select(text => ThoughtMarks.SplitAny(text).Thoughts));
+        request["answers"] = JsonSerializer.SerializeToNode(candidates.Texts.Select(text => ThoughtMarks.SplitAny(text).Answer));
         return request;
     }
 }

@@ -9,11 +9,14 @@ namespace SelfJudge.Answering.Hub;
 internal sealed class HubClient(HubSettings settings, HubRepository repository, Action<string> say) : IDisposable
 {
     private const int MostRedirects = 10, Attempts = 4, MostWaits = 5;
+    private const string LinkedHash = "X-Linked-Etag";
 
     // The hub counts requests in windows of five minutes.
     private static readonly TimeSpan LinePeriod = TimeSpan.FromSeconds(10), LongestWait = TimeSpan.FromMinutes(10);
 
     private readonly HttpClient _http = new(new SocketsHttpHandler { AllowAutoRedirect = false }) { Timeout = Timeout.InfiniteTimeSpan };
+
+    private string Api => $"api/{repository.Kind}/{repository.Id}";
 
     public void Dispose() => _http.Dispose();
 
@@ -22,11 +25,15 @@ internal sealed class HubClient(HubSettings settings, HubRepository repository, 
     {
         try
         {
-            var info = await Info(revision);
+            var info = (await Json($"{Api}/revision/{Uri.EscapeDataString(revision)}?blobs=true")).Value;
             var commit = $"{info.GetProperty("sha")}";
-            List<HubFile> files = [.. info.GetProperty("siblings").EnumerateArray().Select(FileOf)];
             if (!HubFolders.IsHash(commit))
                 throw new JsonException();
+            var siblings = info.GetProperty("siblings").EnumerateArray().ToList();
+            // Mirrors may list names alone.
+            var files = siblings.TrueForAll(entry => Has(entry, "size") && (Has(entry, "blobId") || Has(entry, "lfs")))
+                ? siblings.ConvertAll(entry => FileOf(entry, "rfilename", "sha256", "blobId"))
+                : await Described(commit, siblings.Select(entry => $"{entry.GetProperty("rfilename")}"));
             // A gated repository may mask its hashes. Asking for such a file brings the hub's reason.
             if (files.Find(f => f.Hash.StartsWith('*') && (f with { Hash = commit }).IsSafe) is { } masked)
                 (await Get(PathOf(commit, masked), 0, settings.ListTimeout)).Dispose();
@@ -65,20 +72,62 @@ internal sealed class HubClient(HubSettings settings, HubRepository repository, 
         throw new UserError($"{repository.Id}/{file.Name} arrived damaged, by its hash: the same command downloads it again");
     }
 
-    private static HubFile FileOf(JsonElement entry) => new($"{entry.GetProperty("rfilename")}", entry.GetProperty("size").GetInt64(),
-        entry.TryGetProperty("lfs", out var large) && large.ValueKind == JsonValueKind.Object ? $"{large.GetProperty("sha256")}"
-            : $"{entry.GetProperty("blobId")}");
+    private static HubFile FileOf(JsonElement entry, string name, string largeHash, string hash) => new($"{entry.GetProperty(name)}",
+        entry.GetProperty("size").GetInt64(),
+        $"{(Has(entry, "lfs") ? entry.GetProperty("lfs").GetProperty(largeHash) : entry.GetProperty(hash))}");
+
+    private static bool Has(JsonElement entry, string key) => entry.TryGetProperty(key, out var own) && own.ValueKind != JsonValueKind.Null;
+
+    private static string? Header(HttpResponseMessage response, string name) =>
+        response.Headers.NonValidated.TryGetValues(name, out var values) ? $"{values}" : null;
 
     private static bool IsTransient(Exception e) => e is HttpRequestException or IOException or TimeoutException or TaskCanceledException;
 
-    private async Task<JsonElement> Info(string revision)
+    // Sizes and hashes from the route tree, and for whatever that leaves out from the headers of each file.
+    private async Task<List<HubFile>> Described(string commit, IEnumerable<string> names)
     {
-        var path = $"api/{repository.Kind}/{repository.Id}/revision/{Uri.EscapeDataString(revision)}?blobs=true";
+        var known = new Dictionary<string, HubFile>();
+        try
+        {
+            var asked = new HashSet<string>();
+            for (var page = $"{Api}/tree/{commit}?recursive=true"; page is not null && asked.Add(page);)
+            {
+                (var entries, page) = await Json(page);
+                foreach (var entry in entries.EnumerateArray().Where(entry => $"{entry.GetProperty("type")}" == "file"))
+                    known[$"{entry.GetProperty("path")}"] = FileOf(entry, "path", "oid", "oid");
+            }
+        }
+        catch (Exception e) when (e is UserError or HttpRequestException or JsonException or KeyNotFoundException
+            or InvalidOperationException)
+        {
+            // This mirror lacks the route.
+        }
+
+        var files = new List<HubFile>();
+        foreach (var name in names)
+            files.Add(known.GetValueOrDefault(name) ?? await ByHeaders(new HubFile(name, 0, commit)));
+        return files;
+
+        async Task<HubFile> ByHeaders(HubFile file)
+        {
+            using var head = await Get(file.IsSafe ? PathOf(commit, file) : throw new JsonException(), 0, settings.ListTimeout, true);
+            var hash = Header(head, LinkedHash) ?? Header(head, "ETag") ?? throw new JsonException();
+            return new HubFile(file.Name, long.TryParse(Header(head, "X-Linked-Size"), out var size) ? size
+                : head.Content.Headers.ContentLength ?? throw new JsonException(), hash.Split('/')[^1].Trim('"'));
+        }
+    }
+
+    // With the address of the next page, if there is one.
+    private async Task<(JsonElement Value, string? Next)> Json(string path)
+    {
         for (var attempt = 1; ; attempt++)
             try
             {
                 using var response = await Get(path, 0, settings.ListTimeout);
-                return JsonElement.Parse(await response.Content.ReadAsStringAsync().WaitAsync(settings.DownloadTimeout));
+                var next = Header(response, "Link")?.Split(',').FirstOrDefault(link => link.Contains("\"next\"", StringComparison.Ordinal));
+                // Only its query counts: a mirror may pass on the hub's own address.
+                return (JsonElement.Parse(await response.Content.ReadAsStringAsync().WaitAsync(settings.DownloadTimeout)),
+                    next?.Split('?', '>') is [_, var query, _] ? $"{path.Split('?')[0]}?{query}" : null);
             }
             catch (HttpRequestException e) when (e.StatusCode >= HttpStatusCode.InternalServerError && attempt < Attempts)
             {
@@ -108,13 +157,13 @@ internal sealed class HubClient(HubSettings settings, HubRepository repository, 
     }
 
     // Redirects are followed here: the token has to stay with those inside the hub, and must not go to its storage.
-    private async Task<HttpResponseMessage> Get(string path, long from, TimeSpan patience)
+    private async Task<HttpResponseMessage> Get(string path, long from, TimeSpan patience, bool isHead = false)
     {
         var address = new Uri(settings.Endpoint, path);
         for (var (redirects, waits) = (0, 0); ;)
         {
-            var response = await Send(address, from, patience);
-            if (response.IsSuccessStatusCode)
+            var response = await Send(isHead ? HttpMethod.Head : HttpMethod.Get, address, from, patience);
+            if (response.IsSuccessStatusCode || isHead && Header(response, LinkedHash) is not null)
                 return response;
             response.Dispose();
             if (response.StatusCode is HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden or HttpStatusCode.NotFound)
@@ -128,9 +177,9 @@ internal sealed class HubClient(HubSettings settings, HubRepository repository, 
         }
     }
 
-    private async Task<HttpResponseMessage> Send(Uri address, long from, TimeSpan patience)
+    private async Task<HttpResponseMessage> Send(HttpMethod method, Uri address, long from, TimeSpan patience)
     {
-        using var request = new HttpRequestMessage(HttpMethod.Get, address);
+        using var request = new HttpRequestMessage(method, address);
         request.Headers.Range = from > 0 ? new RangeHeaderValue(from, null) : null;
         if (settings.Token is { } token && address.GetLeftPart(UriPartial.Authority) == settings.Endpoint.GetLeftPart(UriPartial.Authority))
             request.Headers.Authorization = new AuthenticationHeaderValue("Bearer", token.Secret);

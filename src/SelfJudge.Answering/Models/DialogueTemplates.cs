@@ -21,7 +21,7 @@ internal static class DialogueTemplates
     public static string Of(string folder, string option, string? baseModel = null)
     {
         if (OfRun(folder) is { } trained)
-            return trained;
+            return trained.Model.DialogueTemplate;
         if (baseModel is not null)
             return OfAdapter(folder, option, baseModel) ?? Of(baseModel, option);
         // The built-in world's tokenizer knows the world's words only.
@@ -61,13 +61,13 @@ internal static class DialogueTemplates
                 + $".jinja file, and name that file with {option}");
     }
 
-    // RUN/final and RUN/stages/NAME: the model was taught by the run's template.
-    private static string? OfRun(string folder)
+    /// <summary>The recipe by which a folder such as RUN/final or RUN/stages/NAME was taught; null for any other folder.</summary>
+    public static Recipe? OfRun(string folder)
     {
         var parent = Path.GetDirectoryName(Path.GetFullPath(folder).TrimEnd(Path.DirectorySeparatorChar));
         var run = parent is null ? null
             : new RunFolder(Path.GetFileName(parent) is "stages" or CheckpointExport.Folder ? Path.GetDirectoryName(parent)! : parent);
         return run is not null && (run.Path != parent || RunId.NameOf(folder) is "final" or "adapter") && RunMarker.IsRun(run)
-            && File.Exists(run.Recipe) ? RecipeFile.LoadOfRun(run.Recipe).Model.DialogueTemplate : null;
+            && File.Exists(run.Recipe) ? RecipeFile.LoadOfRun(run.Recipe) : null;
     }
 }

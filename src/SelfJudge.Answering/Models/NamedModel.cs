@@ -82,7 +82,7 @@ internal static class NamedModel
         {
             var weights = model.Folder is null ? model.Initial!.ToString() : ModelFingerprint.Of(model.Folder);
             var template = File.Exists(model.DialogueTemplate) ? File.ReadAllText(model.DialogueTemplate) : model.DialogueTemplate;
-            var content = $"{weights}\n{template}\n{model.MaxLength}\n{model.MaxActiveSequences}";
+            var content = $"{weights}\n{template}\n{model.MaxLength}\n{model.MaxActiveSequences}{model.Thinking}";
             return Convert.ToHexStringLower(XxHash64.Hash(Encoding.UTF8.GetBytes(content)));
         }
     }
@@ -131,6 +131,8 @@ internal static class NamedModel
             chain.Add(new ModelReference($"submit/{RecipePaths.Absolute(baseModel)}", RecipePaths.Absolute(baseModel), null, null,
                 template));
         chain.Add(new ModelReference($"submit/{folder}", folder, null, baseModel is null ? null : chain[0].Id, template));
+        if (DialogueTemplates.OfRun(folder) is { } run)
+            chain = chain.ConvertAll(part => part with { Thinking = run.Model.Thinking });
         if (judgeTemplate is null && JudgeCard.Read(folder) is { } taught)
             return new SubmittedModel(folder, chain, taught, new SamplingOptions());
         return new SubmittedModel(folder, chain,

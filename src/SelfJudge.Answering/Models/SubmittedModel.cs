@@ -1,3 +1,5 @@
+using System.IO.Hashing;
+using System.Text;
 using SelfJudge.Abstractions;
 using SelfJudge.Modeling.Checkpoints;
 using SelfJudge.Modeling.Tokenizers;
@@ -6,6 +8,7 @@ using SelfJudge.Preferences.Probes;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Preferences.Sampling;
 using SelfJudge.Preferences.Templates;
+using SelfJudge.Runs.Graders;
 using SelfJudge.World;
 
 namespace SelfJudge.Answering.Models;
@@ -59,7 +62,9 @@ internal sealed record SubmittedModel(string Name, IReadOnlyList<ModelReference>
         Probe = null,
         Reader = null,
         Graders = GraderSum.Of(graders).Judge.Name,
-        GradersText = RecipeFile.RenderValue(graders.Select(grader => grader with { Directory = null }).ToList()),
+        GradersText = RecipeFile.RenderValue(graders.Select(grader => grader with { Directory = null }).ToList())
+            + (string.Concat(graders.Select(GraderSources.TextOf)) is [_, ..] code
+                ? $"{XxHash64.HashToUInt64(Encoding.UTF8.GetBytes(code))}" : ""),
     };
 
     /// <summary>The model without its adapter; itself where it has none.</summary>
@@ -67,11 +72,7 @@ internal sealed record SubmittedModel(string Name, IReadOnlyList<ModelReference>
 
     /// <summary>Looks whether the model's template takes dialogues, before any work: <see cref="PromptEncoder.CheckRoles"/>.</summary>
     /// <exception cref="InvalidDataException">It refuses one.</exception>
-    public void CheckRoles(IEnumerable<IReadOnlyList<Turn>> dialogues)
-    {
-        if (Chain[0].Folder is { } folder)
-            ModelFolder.ReadEncoder(folder, Chain[^1].DialogueTemplate).CheckRoles(dialogues);
-    }
+    public void CheckRoles(IEnumerable<IReadOnlyList<Turn>> dialogues) => Encoder()?.CheckRoles(dialogues);
 
     /// <summary>The model with all its positions, where its run kept sequences shorter for training.</summary>
     public SubmittedModel Uncut()
@@ -83,12 +84,28 @@ internal sealed record SubmittedModel(string Name, IReadOnlyList<ModelReference>
             : [.. chain.Select(m => m with { Id = $"{m.Id}+", BaseId = m.BaseId is null ? null : $"{m.BaseId}+", MaxLength = null })];
     }
 
-    /// <summary>The places of the prompts that are too long, and lose their beginning.</summary>
-    public IReadOnlyList<int> CutPrompts(IEnumerable<IReadOnlyList<Turn>> prompts, int newTokens)
+    /// <summary>The model with its thinking switched on or off; null leaves it as it is.</summary>
+    /// <exception cref="InvalidDataException">It is to think, and its template knows no thoughts.</exception>
+    public SubmittedModel Thinking(bool? thinks)
     {
-        if (Chain[0].Folder is not { } folder)
-            return [];
-        var encoder = ModelFolder.ReadEncoder(folder, Chain[^1].DialogueTemplate, Chain[^1].MaxLength);
-        return [.. prompts.Index().Where(p => encoder.IsCut(p.Item, newTokens)).Select(p => p.Index)];
+        if (thinks is null)
+            return this;
+        var model = this with { Chain = Switched(Chain), Reference = Switched(Reference) };
+        _ = model.Encoder();
+        return model;
+
+        // Under other ids: a host may have it loaded the other way.
+        IReadOnlyList<ModelReference> Switched(IReadOnlyList<ModelReference> chain) =>
+            [.. chain.Select(m => m with { Id = Named(m.Id), BaseId = m.BaseId is null ? null : Named(m.BaseId), Thinking = thinks })];
+
+        string Named(string id) => $"{id}/thinking={thinks}";
     }
+
+    /// <summary>Encodes dialogues as its host does; null for random weights, which are in no folder.</summary>
+    public PromptEncoder? Encoder(DateTimeOffset now = default) => Chain[0].Folder is not { } folder ? null
+        : ModelFolder.ReadEncoder(folder, Chain[^1].DialogueTemplate, Chain[^1].MaxLength, now).With(Chain[0].Thinking, Chain[0].Revision);
+
+    /// <summary>The places of the prompts that are too long, and lose their beginning.</summary>
+    public IReadOnlyList<int> CutPrompts(IEnumerable<IReadOnlyList<Turn>> prompts, int newTokens) =>
+        Encoder() is { } encoder ? [.. prompts.Index().Where(p => encoder.IsCut(p.Item, newTokens)).Select(p => p.Index)] : [];
 }

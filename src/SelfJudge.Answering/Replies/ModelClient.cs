@@ -123,7 +123,8 @@ internal sealed class ModelClient(IGrainFactory grains, SubmittedModel model, bo
     {
         var priors = await Priors([.. samples.Select(s => s.End!)], cancellation);
         // The samples continue an answer that the caller may have begun, and the judge reads all of it.
-        var answers = samples.Select(sample => sample.End!.Answer ?? request.Prompt.Text + sample.Text).ToList();
+        var answers = samples.Select(sample => model.Graders is null ? sample.End!.Answer ?? request.Prompt.Text + sample.Text
+            : ThoughtMarks.Marked(request.Prompt.Text + sample.Text, sample.End!.Answer)).ToList();
         var bracket = await Play(request.Prompt.Turns!, answers, Matches.UnansweredOf(samples.Select(sample => sample.End!.Answer)),
             request.Seeds[0], priors, watch, cancellation);
         return new BestOfN(samples, bracket);
@@ -165,7 +166,7 @@ internal sealed class ModelClient(IGrainFactory grains, SubmittedModel model, bo
 
     public Task<PairJudgment> Judge(IReadOnlyList<Turn> prompt, string first, string second, CancellationToken cancellation) =>
         AskJudge(async (host, probe) => (await new RemoteJudge(grains, host, model.JudgeId, model.JudgeTemplates, probe)
-            .Compare(new Candidates(prompt, [first, second]), [(0, 1)], null, cancellation)).Pairs[0], cancellation);
+            .Compare(new Candidates(prompt, [first, second]), [(0, 1)], null, cancellation)).OfTwo, cancellation);
 
     public Task<LogProbsResponse> LogProbs(LogProbsRequest request, CancellationToken cancellation) =>
         Ask(host => grains.GetGrain<IPolicyReplicaGrain>(host).LogProbs(request, cancellation), cancellation);

@@ -1,11 +1,8 @@
 using System.Text;
 using System.Text.Json;
+using SelfJudge.Preferences.Templates;
 
 namespace SelfJudge.Answering.Tools;
-
-/// <summary>A model's call of a tool.</summary>
-/// <param name="Arguments">A JSON object.</param>
-internal sealed record ToolCall(string Name, string Arguments);
 
 /// <summary>How a family of models writes calls of tools: JSON with the key name, between two marks.</summary>
 /// <param name="Opening">Empty if the whole answer is the call.</param>

@@ -36,8 +36,8 @@ internal sealed class BenchmarkJob(JudgedBenchmark benchmark, IReadOnlyList<Open
             view.Say($"{name}, turn {turn + 1}: {sheet.Count} prompts{(done > 0 ? $", {done} answered already" : "")}");
             if (done < sheet.Count)
                 await sheet.Complete(await grains(), view.Count("answered", done, sheet.Count), cancellation);
-            foreach (var (own, answer) in answers.Zip(sheet.Answers))
-                own.Add(answer.Response);
+            foreach (var (own, answer) in answers.Zip(SheetAnswer.FinalsOf(sheet.Answers)))
+                own.Add(answer);
         }
         var contestant = new Contestant(name, answers);
         Write(benchmark.AnswersFile(questions, contestant));

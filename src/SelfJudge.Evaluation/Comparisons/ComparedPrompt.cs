@@ -81,6 +81,10 @@ internal sealed record ComparedPrompt
 internal sealed record ComparisonResult(AnswerStyle A, AnswerStyle B, string Judge, IReadOnlyList<string> JudgeTemplates, string? Note,
     InconsistentPairs InconsistentPairs, ComparisonSummary Result)
 {
+    /// <summary>The graders' mean scores of the answers that differ; null with another judge.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ScoreGain? Scores { get; init; }
+
     /// <summary>How its line begins.</summary>
     public const string Beginning = "{\"summary\":";
 
@@ -88,8 +92,8 @@ internal sealed record ComparisonResult(AnswerStyle A, AnswerStyle B, string Jud
 
     public static ComparisonResult Of(string a, string b, string judge, IReadOnlyList<string> templates, string? note,
         InconsistentPairs inconsistent, IReadOnlyList<ComparedPrompt> lines) => new(
-        AnswerStyle.Of(a, [.. lines.Select(l => l.AnswerA)], [.. lines.Select(l => l.TokensA)]),
-            AnswerStyle.Of(b, [.. lines.Select(l => l.AnswerB)], [.. lines.Select(l => l.TokensB)]),
+        AnswerStyle.Of(a, [.. lines.Select(l => ThoughtMarks.SplitAny(l.AnswerA).Answer)], [.. lines.Select(l => l.TokensA)]),
+            AnswerStyle.Of(b, [.. lines.Select(l => ThoughtMarks.SplitAny(l.AnswerB).Answer)], [.. lines.Select(l => l.TokensB)]),
         judge, templates, note, inconsistent, ComparisonSummary.Of([.. lines.Select(l => l.Judgment)],
-            lines.Count(l => l.AnswerA == l.AnswerB)));
+            lines.Count(l => l.AnswerA == l.AnswerB && l.Winner is not null)));
 }

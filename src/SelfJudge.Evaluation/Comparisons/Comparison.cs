@@ -21,6 +21,9 @@ internal sealed class Comparison(IReadOnlyList<IReadOnlyList<Turn>> prompts, str
     /// <summary>The same job as the first release named it.</summary>
     public string? FirstReleaseJob { get; init; }
 
+    /// <summary>Whether graders judge. They get whole texts, and other judges what follows the thoughts.</summary>
+    public bool IsGraded { get; init; }
+
     /// <summary>What the output file holds already, without its summary. A last line cut short is cut off.</summary>
     /// <exception cref="UserError">The file belongs to another comparison, or is damaged.</exception>
     public IReadOnlyList<ComparedPrompt> ReadDone()
@@ -52,13 +55,15 @@ internal sealed class Comparison(IReadOnlyList<IReadOnlyList<Turn>> prompts, str
 
         async Task<ComparedPrompt> Compare(int index, CancellationToken stop)
         {
-            var judgment = await judge.Judge(prompts[index], a[index].Answer, b[index].Answer, stop);
+            var judgment = await judge.Judge(prompts[index], Shown(a[index]), Shown(b[index]), stop);
             return ComparedPrompt.Of(index, job, prompts[index], a[index], b[index], judgment.Under(inconsistent));
         }
     }
 
     /// <summary>Puts the summary behind the last line.</summary>
     public void Write(ComparisonResult result) => File.AppendAllText(output, result.ToJson() + "\n");
+
+    private string Shown(GivenAnswer given) => IsGraded ? given.Answer : ThoughtMarks.SplitAny(given.Answer).Answer;
 
     private ComparedPrompt Check(int index, string line)
     {
@@ -73,7 +78,8 @@ internal sealed class Comparison(IReadOnlyList<IReadOnlyList<Turn>> prompts, str
         }
         if (result.Job != job && result.Job != FirstReleaseJob)
             throw new UserError($"{output}:{index + 1}: made with other models or answers, or with another judge, template, sampling, "
-                + $"number of samples, seed or rule for inconsistent pairs; name another file with --out");
+                + $"number of samples, seed or rule for inconsistent pairs{(IsGraded ? ", or the grader was edited" : "")}; "
+                + "name another file with --out");
         if (index >= prompts.Count || result.Index != index || !result.Prompt.SequenceEqual(PromptTurn.Of(prompts[index])))
             throw new UserError($"{output}:{index + 1}: belongs to other prompts than those compared; name another file with --out");
         return result;

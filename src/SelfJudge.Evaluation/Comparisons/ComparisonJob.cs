@@ -2,6 +2,7 @@ using System.Text.Json;
 using SelfJudge.Answering;
 using SelfJudge.Answering.Answers;
 using SelfJudge.Preferences.Data;
+using SelfJudge.Preferences.Evaluation;
 using SelfJudge.Preferences.Judging;
 using SelfJudge.Preferences.Sampling;
 using SelfJudge.Preferences.Templates;
@@ -51,7 +52,8 @@ internal sealed class ComparisonJob : IDisposable
             Answers = answers,
             Jobs = _submissions.Select(s => s?.FirstReleaseJob),
         }));
-        _comparison = new Comparison(prompts, job, inconsistent, output) { FirstReleaseJob = earlier };
+        _comparison = new Comparison(prompts, job, inconsistent, output)
+        { FirstReleaseJob = earlier, IsGraded = judge.Graders is not null };
     }
 
     /// <summary>Each model's answers are kept beside the output, as 'submit' writes them.</summary>
@@ -91,13 +93,21 @@ internal sealed class ComparisonJob : IDisposable
         }
         var result = ComparisonResult.Of(_sides[0].Name, _sides[1].Name, _judge.Name, _judge.Templates,
             _judge.NoteOn(_sides[0], _sides[1]), _inconsistent, lines);
+        if (_judge.Graders is not null)
+            result = result with { Scores = ScoreGain.Of("A", [.. lines.SelectMany(GradesOf)]) };
         _comparison.Write(result);
+        var unfinished = lines.SelectMany(l => new[] { l.AnswerA, l.AnswerB }).Count(a => a != "" && ThoughtMarks.SplitAny(a).Answer == "");
+        if (ThoughtMarks.Unfinished(unfinished, 2 * lines.Count) is { } note)
+            _progress.Say(note);
         foreach (var (reason, count) in lines.Where(l => l.Winner is null).CountBy(l => ChatJudge.ReasonOf(l.Unreadable)))
-            _progress.Say($"no verdict on {count} pairs: {reason}");
+            _progress.Say($"no verdict on {count} pairs: {(_judge.Graders is null ? reason : "an answer got no score")}");
         return result;
     }
 
     public void Dispose() => (_opened as IDisposable)?.Dispose();
+
+    private static IEnumerable<Grade[]> GradesOf(ComparedPrompt line) =>
+        line.Judgments.Select(judged => new Grade[] { new([judged.GradeFirst!.Value]), new([judged.GradeSecond!.Value]) });
 
     // A judge that cannot judge is to be heard of before anything is sampled.
     private async Task Try(CancellationToken cancellation)
@@ -125,6 +135,7 @@ internal sealed class ComparisonJob : IDisposable
                 progress(done.Count);
             }, cancellation);
         }
-        return [.. done.Select((r, i) => new GivenAnswer(_prompts[i], r.Answer, r.Completions[r.Winner].Tokens))];
+        return [.. done.Select((r, i) =>
+            new GivenAnswer(_prompts[i], ThoughtMarks.Marked(r.Answer, r.Response), r.Completions[r.Winner].Tokens))];
     }
 }

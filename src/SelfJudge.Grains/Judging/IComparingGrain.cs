@@ -43,14 +43,20 @@ internal sealed record CompareResponse([property: Id(0)] List<Verdict> Verdicts,
 
 [GenerateSerializer, Immutable, Alias("sj.Grade")]
 internal record struct GradeSurrogate([property: Id(0)] double[] Values, [property: Id(1)] string?[] Principles,
-    [property: Id(2)] double? LogProb, [property: Id(3)] double? Relevance);
+    [property: Id(2)] double? LogProb, [property: Id(3)] double? Relevance, [property: Id(4)] bool IsMissing);
 
 [RegisterConverter]
 internal sealed class GradeConverter : IConverter<Grade, GradeSurrogate>
 {
     public Grade ConvertFromSurrogate(in GradeSurrogate surrogate) =>
-        new(surrogate.Values) { Principles = surrogate.Principles, LogProb = surrogate.LogProb, Relevance = surrogate.Relevance };
+        new(surrogate.Values)
+        {
+            Principles = surrogate.Principles,
+            LogProb = surrogate.LogProb,
+            Relevance = surrogate.Relevance,
+            IsMissing = surrogate.IsMissing,
+        };
 
     public GradeSurrogate ConvertToSurrogate(in Grade value) =>
-        new([.. value.Values], [.. value.Principles], value.LogProb, value.Relevance);
+        new([.. value.Values], [.. value.Principles], value.LogProb, value.Relevance, value.IsMissing);
 }

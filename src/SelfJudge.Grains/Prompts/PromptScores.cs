@@ -47,8 +47,10 @@ internal sealed class PromptScores(IGrainFactory grains, PromptRequest request, 
         if (GraderSum.Parse(request.JudgeModel) is { } sum)
         {
             OfGraders = await sum.Score(request.Training is { RunId: var run } ? RemoteGrader.OfRun(grains, run)
-                : RemoteGrader.OnHost(grains, request.JudgeHost), WithIds, cancellation);
+                : RemoteGrader.OnHost(grains, request.JudgeHost),
+                WithIds with { Texts = [.. sampled.Completions.Select(c => c.GradedText())] }, cancellation);
             Figures = OfGraders.Figures().ToDictionary();
+            Figures[GraderScores.Equal] = OfGraders.Differ ? 0 : 1;
             return await OfGraders.Grade(candidates, null, cancellation);
         }
         if (_scoring.Scorer == Scorer.RewardModel || request.Feedback == FeedbackKind.RewardModel)

@@ -9,6 +9,7 @@ using SelfJudge.Modeling.Learning;
 using SelfJudge.Modeling.Sampling;
 using SelfJudge.Modeling.Tokenizers;
 using SelfJudge.Preferences.Sampling;
+using SelfJudge.Preferences.Templates;
 using SelfJudge.Runs.Judging;
 using SelfJudge.Runs.Stages;
 
@@ -29,18 +30,15 @@ public sealed class PolicyReplicaGrain(IModelHost host) : Grain, IPolicyReplicaG
     public Task<SampleResponse> Sample(SampleRequest request, CancellationToken cancellation) => Task.Run(async () =>
     {
         var encoder = host.EncoderOf(request.Model);
+        var answers = request.Steering?.JsonSchema is null ? SampledAnswers.Of(encoder, request.Turns) : null;
         if (request.Steering is not null || request.Stop is [_, ..])
-            return await SampleAsReplies(request, encoder.Tokenizer.Fingerprint, cancellation);
+            return await SampleAsReplies(request, answers, encoder.Tokenizer.Fingerprint, cancellation);
         var prompt = encoder.EncodePrompt(request.Turns, request.Sampling.MaxNewTokens);
         var sampled = await BranchedSampling.Sample(Asked(prompt, request.Seeds, request.Sampling), request.Branch, request.Cohort,
             (asked, cohort) =>
                 HostCalls.WithBackOff(host.Time, () => host.SampleAsync(request.Model, asked, cohort, cancellation), cancellation));
-        var answers = request.SeparatesThoughts ? SampledAnswers.Of(encoder, request.Turns) : null;
-        var completions = sampled.Select(s =>
-            new Completion(s.Ids, s.LogProbs, s.Finish, s.Seed, s.PolicyVersion, encoder.Tokenizer.Decode(s.Ids))
-            {
-                Answer = answers?.AnswerOf(s.Ids),
-            });
+        var completions = sampled.Select(s => Split(request, answers, new Completion(s.Ids, s.LogProbs, s.Finish, s.Seed, s.PolicyVersion,
+            answers?.TextOf(s.Ids) ?? encoder.Tokenizer.Decode(s.Ids))));
         return new SampleResponse(prompt, [.. completions], encoder.Tokenizer.Fingerprint);
     }, cancellation);
 
@@ -92,7 +90,8 @@ public sealed class PolicyReplicaGrain(IModelHost host) : Grain, IPolicyReplicaG
             host.DescriptionOf(request.Model).Config.MaxPositionEmbeddings);
     }
 
-    private async Task<SampleResponse> SampleAsReplies(SampleRequest request, string tokenizer, CancellationToken cancellation)
+    private async Task<SampleResponse> SampleAsReplies(SampleRequest request, SampledAnswers? answers, string tokenizer,
+        CancellationToken cancellation)
     {
         var pieces = new List<ReplyPiece>();
         var sampled = await Write(new ReplyRequest(request.Model, new ReplyPrompt(request.Turns), request.Seeds, request.Sampling)
@@ -103,17 +102,21 @@ public sealed class PolicyReplicaGrain(IModelHost host) : Grain, IPolicyReplicaG
         }, pieces.Add, cancellation);
         var replies = ReplyPiece.Join(pieces);
         return new SampleResponse(replies[0].End!.Ids.Prompt, [.. sampled.Zip(replies, (s, reply) =>
-            new Completion(s.Ids, s.LogProbs, reply.End!.Finish, s.Seed, s.PolicyVersion, reply.Text)
-            {
-                Answer = request.SeparatesThoughts ? reply.End.Answer : null,
-            })], tokenizer);
+            Split(request, answers, new(s.Ids, s.LogProbs, reply.End!.Finish, s.Seed, s.PolicyVersion, reply.Text)))], tokenizer);
     }
+
+    private static Completion Split(SampleRequest request, SampledAnswers? answers, Completion whole) =>
+        answers?.Split(whole.Text) is not { } parts ? whole
+            : whole with { Parts = parts, Answer = request.SeparatesThoughts ? parts.Answer : null };
 
     private static SamplePrompt Asked(int[] prompt, IReadOnlyList<ulong> seeds, SamplingOptions sampling) =>
         new(prompt, seeds, sampling) { Caller = RequestContext.Get(SelfJudgeCluster.CallerKey) as string ?? "" };
 
     private Task<SampledSequence[]> Write(ReplyRequest request, Action<ReplyPiece> write, CancellationToken cancellation) => Task.Run(() =>
     {
+        if (request.Prompt.Turns is { } turns && ThoughtMarks.Of(host.EncoderOf(request.Model).Dialogue) is { } marks)
+            request = request.Steering?.JsonSchema is null ? request with { Spelled = [.. request.Spelled, marks.Opening, marks.Closing] }
+                : request with { Prompt = request.Prompt with { Turns = ToolTurns.With(turns, new() { [JinjaTemplate.Switch] = false }) } };
         var writer = new ReplyWriter(request, host.EncoderOf(request.Model), write);
         var steered = request.Steering is null ? null
             : new SteeredDraws(request, writer.Prompt, host.EncoderOf(request.Model).Tokenizer, host.DescriptionOf(request.Model).Config);

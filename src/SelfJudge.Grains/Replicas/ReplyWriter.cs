@@ -14,7 +14,7 @@ internal sealed class ReplyWriter : SampleWatcher
     private readonly Action<ReplyPiece> _write;
     private readonly Draft?[] _drafts;
     private readonly SpelledTokens _spelled;
-    private readonly SampledAnswers? _answers; // null unless a tournament may follow
+    private readonly SampledAnswers? _answers; // null if the replies cannot have thoughts
     private IReadOnlyList<ScoredToken> _scoredPrompt = [];
     private List<ReplyToken>? _echoed; // the same for all samples
 
@@ -28,7 +28,7 @@ internal sealed class ReplyWriter : SampleWatcher
         var (turns, text, ids) = request.Prompt;
         Prompt = ids ?? (turns is null ? encoder.Encode([new(text, IsControl: true)], begin: true)
             : encoder.EncodeBegun(request.CutsPrompt ? encoder.Ending(turns) : turns, text));
-        if (turns is not null && text.Length == 0 && request.Seeds.Count > 1 && request.Steering?.JsonSchema is null)
+        if (turns is not null && text.Length == 0 && request.Steering?.JsonSchema is null)
             _answers = SampledAnswers.Of(encoder, turns);
         if (request.CutsPrompt)
             Prompt = encoder.Fit(Prompt, request.Sampling.MaxNewTokens);

@@ -19,13 +19,15 @@ namespace SelfJudge.Grains.Runs;
 /// <summary>Win rates of a run's policies against its baseline, by the judge that its recipe names.</summary>
 internal sealed class RunComparison(string runId, RunRequest request, Recipe recipe, EvaluationJudge judge,
     IReadOnlyList<JudgeKind> kinds, IReadOnlyList<IReadOnlyList<Turn>> prompts, PolicyScores baseline, IGrainFactory grains,
-    PhaseMeter phase) : IDisposable
+    PhaseMeter phase, Func<PolicyScores, int, int[]> idsOf) : IDisposable
 {
     private readonly Dictionary<PolicyScores, Estimate> _known = new() { [baseline] = new Estimate(0.5, 0.5, 0.5) };
     private readonly List<PairJudgment> _judgments = [];
     private readonly List<ScoreGain> _gains = [];
     private readonly InconsistentPairs _inconsistent = recipe.Evaluation!.Inconsistent;
     private IJudge? _opened;
+
+    private bool IsGraded => judge.Judge.Kind == GraderSum.Kind;
 
     /// <summary>The win rate of a policy. The same answers are judged only once.</summary>
     public async Task<Estimate> WinRateOf(PolicyScores policy)
@@ -38,15 +40,16 @@ internal sealed class RunComparison(string runId, RunRequest request, Recipe rec
         _judgments.AddRange(judgments);
         return _known[policy] = ComparisonSummary.Of(judgments, 0) is { WinRate: { } rate, WinRateCi95: { } interval }
             ? new Estimate(rate, interval[0], interval[1])
-            : throw new InvalidDataException(
-                $"{judge.Description} names neither response in any of its answers, such as "
+            : throw new InvalidDataException(IsGraded
+                ? $"{judge.Name} gave no score to both answers of any prompt, so there is no win rate: try it with 'data inspect --grader'"
+                : $"{judge.Description} names neither response in any of its answers, such as "
                 + $"'{judgments.SelectMany(j => j.Unreadable).FirstOrDefault()}'");
     }
 
     /// <summary>Describes the judge, with figures from its verdicts so far.</summary>
     public EvaluationJudgeResult Judge()
     {
-        var summary = ComparisonSummary.Of(_judgments, 0);
+        var summary = ComparisonSummary.Of(IsGraded ? [] : _judgments, 0); // a grader sees no order
         return new EvaluationJudgeResult
         {
             Name = judge.Name,
@@ -70,11 +73,13 @@ internal sealed class RunComparison(string runId, RunRequest request, Recipe rec
         var batch = $"{runId}//evaluation/judge/{policy.Name}";
         phase.Begin($"judging {policy.Name}", prompts.Count);
         var judged = await FirstFailure.Cancels(cancellation => prompts.Select((prompt, i) => phase.Count(opened.Compare(
-            new Candidates(prompt, [policy.Answers[i], baseline.Answers[i]]), [(0, 1)],
-            recipe.Deterministic ? new Cohort(batch, prompts.Count, i) : null, cancellation))));
-        if (judge.Judge.Kind == GraderSum.Kind && ScoreGain.Of(policy.Name, [.. judged.Select(j => j.Grades!)]) is { } gain)
+            new Candidates(prompt, [policy.Answers[i], baseline.Answers[i]])
+            {
+                Ids = IsGraded ? new SampledIds([], [idsOf(policy, i), idsOf(baseline, i)]) : null,
+            }, [(0, 1)], recipe.Deterministic ? new Cohort(batch, prompts.Count, i) : null, cancellation))));
+        if (IsGraded && ScoreGain.Of(policy.Name, [.. judged.Select(j => j.Grades!)]) is { } gain)
             _gains.Add(gain);
-        return [.. judged.Select(j => j.Pairs[0])];
+        return [.. judged.Select(j => j.OfTwo)];
     }
 
     private async Task<IJudge> Open()

@@ -54,7 +54,7 @@ internal sealed class RunEvaluation(string runId, RunRequest request, Recipe rec
             await _hosts.Leave();
         }
         using var comparison = _scores.Baseline is not { } baseline ? null
-            : new RunComparison(runId, request, recipe, EvaluationJudge.Of(recipe), kinds, Prompts, baseline, grains, phase);
+            : new RunComparison(runId, request, recipe, EvaluationJudge.Of(recipe), kinds, Prompts, baseline, grains, phase, _scores.IdsOf);
         var outcome = await _scores.Outcome(folder, stages, comparison is null ? null : comparison.WinRateOf, () => comparison?.Judge());
         await outcome.Write(elapsed());
     }
@@ -68,7 +68,8 @@ internal sealed class RunEvaluation(string runId, RunRequest request, Recipe rec
             await Evaluate(EvaluationRecipe.Start);
         foreach (var stage in Evaluated)
             await Evaluate(stage.Name);
-        if (_scores.Bracket is null && recipe.Data.WorldPairs == 0 && Evaluated.LastOrDefault() is { } last)
+        if (_scores.Bracket is null && recipe.Data.WorldPairs == 0 && Evaluated.LastOrDefault() is { } last
+            && recipe.JudgeOf(last).Kind != GraderSum.Kind)
             await ShowBracket(last.Name);
     }
 

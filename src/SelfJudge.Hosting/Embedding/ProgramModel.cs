@@ -50,7 +50,7 @@ internal sealed class ProgramModel(string model, SelfJudgeOptions options, TimeP
     {
         await Close();
         var found = NamedModel.Resolve(model, options.Template, options.JudgeTemplate, options.Adapter, option: null).Uncut();
-        found = options.Judge.AppliedTo(found, isNeeded: options.Samples > 1);
+        found = options.Judge.AppliedTo(found.Thinking(options.Thinking), isNeeded: options.Samples > 1);
         if (options is { Gateway: null, Store: null })
         {
             _silo = SelfJudgeServer.Build(new ServerOptions { ModelHost = options.ModelHost, IsEmbedded = true, LogToConsole = false });

@@ -19,6 +19,9 @@ public sealed class SelfJudgeOptions
     /// <summary>The name or file of a dialogue template; null is the model's own.</summary>
     public string? Template { get; set; }
 
+    /// <summary>Whether the model thinks before it answers; null leaves that to its run or template.</summary>
+    public bool? Thinking { get; set; }
+
     /// <summary>The name or file of a judge template; null is the run's own, or hh-helpful for a model folder.</summary>
     public string? JudgeTemplate { get; set; }
 

@@ -18,6 +18,10 @@ internal sealed class CheckpointTensors(string origin, Dictionary<string, Stored
     private const int CachedBlock = 1 << 16; // widened and checked while it is in the core's cache
     private const long TransferBlock = 1 << 20;
 
+    private long _elementsRead;
+
+    public long ElementsRead => Interlocked.Read(ref _elementsRead);
+
     /// <summary>Asks for exactly the tensors of a layout, each of its shape and of a type that holds weights.</summary>
     /// <param name="mayBeExtra">Tensors that are passed over where they are there.</param>
     /// <exception cref="InvalidDataException">One is missing, has another shape or type, or has no place in the layout.</exception>
@@ -53,16 +57,42 @@ internal sealed class CheckpointTensors(string origin, Dictionary<string, Stored
     ];
 
     /// <summary>The matrices that a CPU can keep quantized. Those of one product stay so only if all of them are.</summary>
-    public Dictionary<string, QuantizedRows> Quantized(DecoderConfig config) => Layer.All(config).SelectMany(layer => layer.Linears)
-        .Select(linear => linear.MatrixNames).Append([TensorNames.Embedding]).Append(config.TieWordEmbeddings ? [] : [TensorNames.Head])
+    public Dictionary<string, QuantizedRows> Quantized(DecoderConfig config) => Products(config)
         .Where(names => names.All(name => tensors[name].Quantized is not null)).SelectMany(names => names)
         .ToDictionary(name => name, name => tensors[name].Quantized!);
+
+    /// <summary>The matrices that a CPU can keep in the 16 bits of the file, product by product.</summary>
+    public List<string[]> Halved(DecoderConfig config) =>
+    [
+        .. Products(config).Append(config.LayerEmbeddingSize > 0 ? [LayerEmbeddings.Table] : []).Where(names =>
+            names.Select(name => tensors[name].Type).Distinct().ToList() is ["F16" or "BF16"] && tensors[names[0]].Shape[1] % 2 == 0),
+    ];
+
+    public bool HasFloat16 => tensors.Values.Any(tensor => tensor.Type == "F16");
+
+    /// <summary>Reads the matrices of one product, on all cores.</summary>
+    /// <exception cref="InvalidDataException">A weight is not finite.</exception>
+    public PackedWeights ReadPacked(string[] names)
+    {
+        var first = tensors[names[0]];
+        var rows = Array.ConvertAll(names, name => (int)tensors[name].Shape[0]);
+        var packed = new PackedWeights(rows.Sum(), (int)first.Shape[1], first.Type == "F16");
+        OnAllCores(packed.Matrix.Panels, panel => packed.Fill(panel, (row, target) =>
+        {
+            var part = 0;
+            while (row >= rows[part])
+                row -= rows[part++];
+            Read(names[part], (long)row * target.Length, target);
+        }));
+        return packed;
+    }
 
     /// <exception cref="InvalidDataException">A scale is not finite.</exception>
     public QuantizedMatrix ReadQuantized(string name)
     {
         try
         {
+            Interlocked.Add(ref _elementsRead, tensors[name].Elements);
             return new QuantizedMatrix(tensors[name].Quantized!);
         }
         catch (NotFiniteNumberException)
@@ -91,13 +121,26 @@ internal sealed class CheckpointTensors(string origin, Dictionary<string, Stored
     private unsafe void ReadInPlace(FlatBuffer buffer)
     {
         var start = (float*)Ops.Start(buffer.Flat, out _);
-        var failures = new Exception?[buffer.Layout.Parameters.Count];
-        Parallel.ForEach(buffer.Layout.Parameters, (parameter, loop, index) =>
+        OnAllCores(buffer.Layout.Parameters.Count, index =>
+        {
+            var parameter = buffer.Layout.Parameters[index];
+            for (long at = 0; at < parameter.Size; at += CachedBlock)
+                Read(parameter.Name, at, new(start + parameter.Offset + at, (int)Math.Min(CachedBlock, parameter.Size - at)));
+        });
+    }
+
+    private static IEnumerable<string[]> Products(DecoderConfig config) => Layer.All(config).SelectMany(layer => layer.Linears)
+        .Select(linear => linear.MatrixNames).Append([TensorNames.Embedding]).Append(config.TieWordEmbeddings ? [] : [TensorNames.Head]);
+
+    // Of several failures, that of the first item is reported.
+    private static void OnAllCores(int count, Action<int> read)
+    {
+        var failures = new Exception?[count];
+        Parallel.For(0, count, (index, loop) =>
         {
             try
             {
-                for (long at = 0; at < parameter.Size; at += CachedBlock)
-                    Read(parameter.Name, at, new(start + parameter.Offset + at, (int)Math.Min(CachedBlock, parameter.Size - at)));
+                read(index);
             }
             catch (InvalidDataException e)
             {
@@ -114,6 +157,7 @@ internal sealed class CheckpointTensors(string origin, Dictionary<string, Stored
     {
         var tensor = tensors[name];
         tensor.Read(first, target);
+        Interlocked.Add(ref _elementsRead, target.Length);
         // The largest magnitude is NaN or infinite exactly where an element is.
         if (target.Length == 0 || float.IsFinite(TensorPrimitives.MaxMagnitude<float>(target)))
             return;

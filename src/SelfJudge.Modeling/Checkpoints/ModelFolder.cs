@@ -81,19 +81,8 @@ public static class ModelFolder
     /// <param name="keepsQuantized">Whether quantized matrices stay so, for the CPU's kernels.</param>
     internal static DecoderWeights ReadWeights(string folder, DecoderConfig config, Device device, ScalarType type, bool keepsQuantized)
     {
-        using var tensors = OpenWeights(folder, config);
-        var quantized = (keepsQuantized ? tensors.Quantized(config) : []).Keys.ToDictionary(name => name, tensors.ReadQuantized);
-        var weights = new DecoderWeights(config, device, type, quantized, isZeroed: false);
-        try
-        {
-            tensors.ReadInto(weights.Buffer);
-            return weights;
-        }
-        catch
-        {
-            weights.Dispose();
-            throw;
-        }
+        using var reader = new WeightReader(folder, config, type, keepsQuantized, keepsHalves: false);
+        return reader.Read(device);
     }
 
     /// <summary>The matrices that a CPU keeps quantized; null where there are none, or where the folder has no weights.</summary>
@@ -212,16 +201,16 @@ public static class ModelFolder
     }
 
     /// <summary>
-    /// A model's configuration with every token that ends its answers. An adapter may have been taught another template than its base
-    /// model, and so to stop at another token.
+    /// A model's configuration with every token that ends its answers. The files of some models leave out the one that their
+    /// template ends with, and an adapter may have been taught another template.
     /// </summary>
     internal static DecoderConfig WithEndOf(string? adapter, string model, DecoderConfig config)
     {
-        if (adapter is null || !HasTokenizer(model) || TokenizerSettings.Read(adapter).ChatTemplate is not { } own
-            || own.Source == FindChatTemplate(model)?.Source)
-            return config;
         try
         {
+            if (!HasTokenizer(model)
+                || (TokenizerSettings.Read(adapter ?? model).ChatTemplate ?? TokenizerSettings.Read(model).ChatTemplate) is not { } own)
+                return config;
             var tokenizer = ReadTokenizer(model, config);
             var template = Bound(new JinjaTemplate(own.File, own.Source), TokenizerSettings.Read(model), tokenizer, default);
             return config with { EosTokenIds = [.. config.EosTokenIds.Union([new PromptEncoder(tokenizer, template, 1).EosToken])] };

@@ -26,6 +26,11 @@ internal static partial class Multimodal
         new("mistral3", "Mistral3", [Architecture.Mistral, Architecture.Ministral3], IsTiedByDefault: true),
         new("qwen3_5", "Qwen3_5", [Architecture.Qwen35], IsTiedByDefault: false),
         new("gemma4", "Gemma4", [Architecture.Gemma4], IsTiedByDefault: true),
+        new("gemma4_unified", "Gemma4Unified", [Architecture.Gemma4], IsTiedByDefault: true)
+        {
+            Sizes = [("hidden_size_per_layer_input", 0), ("sliding_window", 1024)],
+            TextType = "gemma4_unified_text",
+        },
     ];
 
     public static IEnumerable<string> ModelTypes => Containers.Select(container => container.ModelType);
@@ -45,7 +50,8 @@ internal static partial class Multimodal
             throw new InvalidDataException($"architectures is {JsonFile.Shown(named)}; supported for {container.ModelType} is {whole}");
         var text = json[TextKey]?.DeepClone() as JsonObject ?? throw new InvalidDataException($"{TextKey} is missing, or is no object");
         List<string> types = [.. container.Families.Select(family => family.ModelType)];
-        text["model_type"] ??= types[0];
+        if (text.Text("model_type") is not { } type || type == container.TextType)
+            text["model_type"] = types[0];
         if (!types.Contains(text.Text("model_type")!))
             throw new InvalidDataException($"{TextKey}.model_type is {text["model_type"]}; supported are {string.Join(", ", types)}");
         foreach (var key in new[] { Tied, "bos_token_id", "eos_token_id", "quantization", QuantizationKeys.Key })
@@ -89,6 +95,9 @@ internal static partial class Multimodal
     private sealed record Container(string ModelType, string ClassName, Architecture[] Families, bool IsTiedByDefault)
     {
         public (string Key, int Size)[] Sizes { get; init; } = [];
+
+        /// <summary>Its own name for its first family; null if it has none.</summary>
+        public string? TextType { get; init; }
 
         /// <summary>Keys of the text part that transformers does not read within this model.</summary>
         public string[] Unread { get; init; } = [];

@@ -13,6 +13,9 @@ internal sealed record StoredTensor(string File, long[] Shape, TensorBlock Read)
 
     public QuantizedRows? Quantized { get; }
 
+    /// <summary>F32, F16 or BF16 for a matrix whose elements are stored as they are read; else null.</summary>
+    public string? Type { get; init; }
+
     /// <summary>Its name in the file, where it is known by another here.</summary>
     public string? StoredName { get; init; }
 

@@ -11,6 +11,7 @@ public sealed class DecoderWeights : IDisposable
 {
     private readonly Dictionary<string, (WeightMatrix Matrix, Tensor? Bias)> _linears;
     private readonly Dictionary<string, Tensor> _others;
+    private readonly Dictionary<string, PackedWeights> _packed;
 
     public DecoderWeights(DecoderConfig config, Device device, ScalarType type = ScalarType.Float32)
         : this(config, device, type, [])
@@ -18,13 +19,16 @@ public sealed class DecoderWeights : IDisposable
     }
 
     /// <param name="quantized">The matrices that are not in the buffer, by name.</param>
+    /// <param name="packed">Those that are held in 16 bits instead. The matrices of one product have the same.</param>
     internal DecoderWeights(DecoderConfig config, Device device, ScalarType type, Dictionary<string, QuantizedMatrix> quantized,
-        bool isZeroed = true)
+        bool isZeroed = true, Dictionary<string, PackedWeights>? packed = null)
     {
-        var buffer = new FlatBuffer(ParameterLayout.Of(config).Without(quantized.ContainsKey), device, type, isZeroed);
+        _packed = packed ?? [];
+        var layout = ParameterLayout.Of(config).Without(name => quantized.ContainsKey(name) || _packed.ContainsKey(name));
+        var buffer = new FlatBuffer(layout, device, type, isZeroed);
         WeightMatrix Matrix(string[] names, int rows) =>
             quantized.ContainsKey(names[0]) ? new(new QuantizedWeights([.. names.Select(name => quantized[name])]))
-                : new(buffer.View(names[0], rows));
+                : _packed.TryGetValue(names[0], out var halves) ? new(halves) : new(buffer.View(names[0], rows));
         (Config, Buffer, QuantizedBytes) = (config, buffer, quantized.Values.Sum(matrix => matrix.Bytes));
         Type = type;
         EmbeddingMatrix = Matrix([TensorNames.Embedding], config.VocabSize);
@@ -33,14 +37,15 @@ public sealed class DecoderWeights : IDisposable
             Matrix(linear.MatrixNames, linear.Outputs),
             linear.HasBias ? buffer.View(TensorNames.Bias(linear.Layer, linear.Parts[0]), linear.Outputs) : null));
         _others = buffer.Layout.Parameters.Where(p => p.Role is ParameterRole.Norm or ParameterRole.Bias or ParameterRole.Filter)
-            .Select(p => p.Name).Union(LayerEmbeddings.Parameters(config).Select(p => p.Name)).ToDictionary(name => name, buffer.View);
+            .Select(p => p.Name).Union(LayerEmbeddings.Parameters(config).Select(p => p.Name)).Except(_packed.Keys)
+            .ToDictionary(name => name, buffer.View);
         Score = config.ScalarHead ? buffer.View(TensorNames.Score) : null;
         Head = config.TieWordEmbeddings ? EmbeddingMatrix : Matrix([TensorNames.Head], config.VocabSize);
     }
 
     public DecoderConfig Config { get; }
 
-    /// <summary>All weights but the quantized matrices.</summary>
+    /// <summary>All weights but the quantized and the packed matrices.</summary>
     public FlatBuffer Buffer { get; }
 
     /// <summary>Whether some matrices are held quantized: then only an adapter can be trained.</summary>
@@ -64,6 +69,8 @@ public sealed class DecoderWeights : IDisposable
     internal ScalarType Type { get; }
     internal WeightMatrix EmbeddingMatrix { get; }
     internal long QuantizedBytes { get; }
+
+    internal bool IsPacked => _packed.Count > 0;
     internal IReadOnlyList<Layer> Layers { get; }
 
     /// <summary>The fused matrices of all layers.</summary>
@@ -81,6 +88,9 @@ public sealed class DecoderWeights : IDisposable
 
     /// <summary>A parameter that is no matrix of a layer's products, by its name.</summary>
     internal Tensor this[string name] => _others[name];
+
+    /// <summary>A further table of embeddings.</summary>
+    internal WeightMatrix Table(string name) => _packed.TryGetValue(name, out var packed) ? new(packed) : new(this[name]);
 
     /// <summary>What a norm multiplies activations of a type by. 1 + w stays float32: rounding it would lose most of w.</summary>
     internal Tensor NormFactors(string name, ScalarType activations) =>
@@ -124,8 +134,7 @@ public sealed class DecoderWeights : IDisposable
     public DecoderWeights Clone(ScalarType? type = null)
     {
         var copy = type is { } other ? new DecoderWeights(Config, Buffer.Flat.device, other) : NewLike();
-        using var scope = Ops.Scope();
-        Ops.CopyInto(copy.Buffer.Flat, Whole);
+        CopyTo(copy.Buffer);
         return copy;
     }
 
@@ -137,17 +146,35 @@ public sealed class DecoderWeights : IDisposable
         if (Config.ScalarHead)
             return Clone(type);
         var copy = new DecoderWeights(Config with { ScalarHead = true }, Buffer.Flat.device, type);
-        using var scope = Ops.Scope();
-        Ops.CopyInto(copy.Buffer.Flat.narrow(0, 0, Buffer.Layout.Size), Whole); // the head is the layout's last
+        CopyTo(copy.Buffer);
         return copy;
     }
 
-    public void Dispose() => Buffer.Dispose();
+    public void Dispose()
+    {
+        Buffer.Dispose();
+        foreach (var matrix in _packed.Values)
+            matrix.Dispose();
+    }
 
     // A checkpoint holds each parameter in one array.
-    private Tensor Whole =>
-        IsQuantized ? throw new ArgumentException("quantized weights cannot be trained themselves: train an adapter on them")
-        : Buffer.Layout.Parameters.FirstOrDefault(p => p.Size > Array.MaxLength) is { } large
-            ? throw new ArgumentException($"{large.Name} has {large.Size} elements, more than a checkpoint can hold: train an adapter")
-        : Buffer.Flat;
+    private void CopyTo(FlatBuffer target)
+    {
+        if (IsQuantized)
+            throw new ArgumentException("quantized weights cannot be trained themselves: train an adapter on them");
+        if (target.Layout.Parameters.FirstOrDefault(p => p.Size > Array.MaxLength) is { } large)
+            throw new ArgumentException($"{large.Name} has {large.Size} elements, more than a checkpoint can hold: train an adapter");
+        foreach (var own in Buffer.Layout.Parameters)
+        {
+            using var scope = Ops.Scope();
+            Ops.CopyInto(target.Flat.narrow(0, target.Layout[own.Name].Offset, own.Size), Buffer.Flat.narrow(0, own.Offset, own.Size));
+        }
+
+        foreach (var product in _packed.GroupBy(named => named.Value, named => target.Layout[named.Key]))
+        {
+            using var scope = Ops.Scope();
+            var rows = product.Key.Embed([.. Enumerable.Range(0, product.Key.Outputs)]).view(-1);
+            Ops.CopyInto(target.Flat.narrow(0, product.Min(p => p.Offset), rows.NumberOfElements), rows);
+        }
+    }
 }

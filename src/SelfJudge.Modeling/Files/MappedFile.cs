@@ -1,13 +1,18 @@
 using System.IO.MemoryMappedFiles;
+using SelfJudge.Modeling.Native;
 
 namespace SelfJudge.Modeling.Files;
 
 /// <summary>A file that is read through a memory map. Its spans are valid until it is disposed.</summary>
 internal sealed unsafe class MappedFile : IDisposable
 {
+    // A model that is copied out of its file would otherwise count twice in the process's memory.
+    private const long MostResident = 64 << 20;
+
     private readonly MemoryMappedFile _file;
     private readonly MemoryMappedViewAccessor _view;
     private byte* _start;
+    private long _read;
 
     public MappedFile(string path)
     {
@@ -25,6 +30,8 @@ internal sealed unsafe class MappedFile : IDisposable
         ObjectDisposedException.ThrowIf(_start == null, this);
         ArgumentOutOfRangeException.ThrowIfNegative(first);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(first, Length - count);
+        if (Interlocked.Add(ref _read, count) % MostResident < count)
+            NativeHeap.DropMapped((nint)_start, Length);
         return new(_start + _view.PointerOffset + first, count);
     }
 

@@ -145,7 +145,13 @@ public interface IPolicyTraining : IAsyncDisposable
 /// <see cref="ModelHostOptions.MaxActiveSequences"/>.</param>
 /// <param name="Date">What a dialogue template that asks for the time is told; null for that of loading.</param>
 public sealed record ModelSource(string? Folder, InitialModel? Initial, string? Base, string DialogueTemplate, int? MaxLength = null,
-    int? MaxActiveSequences = null, DateTimeOffset? Date = null);
+    int? MaxActiveSequences = null, DateTimeOffset? Date = null)
+{
+    /// <summary>Whether the model is to think before it answers; null leaves that to its template.</summary>
+    public bool? Thinking { get; init; }
+
+    internal int? Revision { get; init; }
+}
 
 /// <summary>A model of random weights, drawn by the seed, and the tokenizer whose ids it knows.</summary>
 public sealed record InitialModel(Decoders.DecoderConfig Config, ulong Seed, TextTokenizer Tokenizer);

@@ -32,7 +32,8 @@ public enum WeightDtype
 public static class WeightDtypes
 {
     /// <summary>For the help of an option.</summary>
-    public const string Meaning = "The type of frozen weights. auto is float32 on a CPU and bfloat16 on a GPU. rounded also rounds "
+    public const string Meaning = "The type of frozen weights. auto keeps the file's type on a CPU, which computes in float32, "
+        + "and is bfloat16 on a GPU. rounded also rounds "
         + "activations to bfloat16: it needs a CPU with avx512_bf16, is faster, and changes results by about 3e-3. int8 samples and judges "
         + "in eight bits on a CPU with AVX2, which is faster and changes results slightly; training stays exact.";
 
@@ -63,6 +64,9 @@ public static class WeightDtypes
         return dtype;
     }
 
+    /// <summary>Whether a CPU holds matrices of 16 bits only as they are.</summary>
+    internal static bool KeepsHalves(WeightDtype dtype) => dtype is WeightDtype.Auto or WeightDtype.BFloat16;
+
     internal static string? Problem(WeightDtype dtype, string device) => dtype switch
     {
         WeightDtype.Rounded or WeightDtype.Int8 when device != TorchDevices.Cpu =>
@@ -86,6 +90,9 @@ public sealed record ModelHostOptions
     public string Device { get; init; } = TorchDevices.Cpu;
 
     public WeightDtype Dtype { get; init; }
+
+    /// <summary>Gets a line of progress now and then while a large model is loaded.</summary>
+    internal Action<string>? Say { get; init; }
 
     /// <summary>Other kernels than the device's own, to have a GPU's code run on a processor.</summary>
     internal IKernels? Kernels { get; init; }

@@ -116,7 +116,8 @@ internal sealed class ModelStore(ModelHostOptions options, HostDevice device, Ti
         else
         {
             var config = hosted.Model.Config with { ScalarHead = hosted.Model.Config.ScalarHead && !dropsHead };
-            ModelFolder.Write(folder, config, Saved(hosted.Model.Weights.Buffer), hosted.Encoder.Tokenizer, origin, chat);
+            using var unpacked = hosted.Model.Weights.IsPacked ? hosted.Model.Weights.Clone() : null;
+            ModelFolder.Write(folder, config, Saved((unpacked ?? hosted.Model.Weights).Buffer), hosted.Encoder.Tokenizer, origin, chat);
         }
     }
 
@@ -215,13 +216,26 @@ internal sealed class ModelStore(ModelHostOptions options, HostDevice device, Ti
         var text = idsOnly is not null ? new WordLevelTokenizer([WordLevelTokenizer.EndOfText, WordLevelTokenizer.Unknown], [])
             : ModelFolder.ReadTokenizer(folder, config);
         var dialogue = idsOnly ?? ModelFolder.ReadDialogue(folder, text, named, source.Date ?? time.GetLocalNow());
+        dialogue = JinjaTemplate.Adjusted(dialogue, source.Thinking, source.Revision);
         // Sampling stops at whatever may end an answer: the configuration's tokens, and the template's.
         var ending = new PromptEncoder(text, dialogue, config.MaxPositionEmbeddings).EosToken;
         var ends = config.EosTokenIds.Union(ModelFolder.ReadGenerationEos(folder)).Append(ending).Distinct();
         config = config with { EosTokenIds = [.. ends] };
-        var weights = ModelFolder.ReadWeights(folder, config, device.Torch, device.FrozenType,
-            keepsQuantized: device.Kernels is CpuKernels);
+        var weights = ReadWeights(folder, config);
         return NewModel(id, new SharedWeights(weights) { Hash = new(() => ProbeFile.HashOfReader(folder)) }, null, text, dialogue);
+    }
+
+    private DecoderWeights ReadWeights(string folder, DecoderConfig config)
+    {
+        var isCpu = device.Kernels is CpuKernels;
+        using var reader = new WeightReader(folder, config, device.FrozenType, isCpu, isCpu && WeightDtypes.KeepsHalves(options.Dtype));
+        if ((isCpu ? SystemMemory.Obtainable : device.Bytes - HeldBytes) is { } room && reader.Bytes > room)
+            throw new IOException($"{folder} needs {reader.Bytes / 1e9:0.0} GB for its weights, and model host {options.Name} has "
+                + $"{room / 1e9:0.0} GB left: free some memory, or take a quantized or smaller model");
+        var period = TimeSpan.FromSeconds(2);
+        using var shown = time.CreateTimer(_ => options.Say?.Invoke($"loading {reader.Bytes / 1e9:0.0} GB of weights: "
+            + $"{100 * reader.Progress:0} %"), null, period, period);
+        return reader.Read(device.Torch);
     }
 
     private HostedModel NewPolicy(TrainingSpec spec, HostedModel from)

@@ -8,13 +8,16 @@ internal interface IPreparedMatrix : IDisposable
     long Bytes { get; }
 }
 
-/// <summary>A quantized matrix, in the form that its kernels compute with.</summary>
+/// <summary>A quantized or 16-bit matrix, held only in the form that its kernels compute with.</summary>
 internal interface IQuantizedWeights
 {
     int Outputs { get; }
 
     /// <summary>The rows [ids, inputs] of an embedding.</summary>
     Tensor Embed(int[] ids);
+
+    /// <summary>dY·W.</summary>
+    Tensor Backward(Tensor dY);
 }
 
 /// <summary>A matrix W [outputs, inputs] by which activations are multiplied, and what its kernels have made ready for that.</summary>

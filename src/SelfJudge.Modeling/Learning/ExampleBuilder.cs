@@ -15,8 +15,9 @@ public static class ExampleBuilder
         // The message that the chosen response was made under (UltraFeedback), unless the dialogue has its own.
         var system = example.PolicySystem is { } own && example.Prompt is not [{ Role: Role.System }, ..]
             ? new[] { new Turn(Role.System, own) } : [];
-        var turns = encoder.Ending([.. system, .. example.Prompt, new Turn(Role.Assistant, example.Chosen)]);
-        var (tokens, isLearned) = encoder.EncodeDialogue(turns);
+        var turns = encoder.Ending(
+            [.. system, .. example.Prompt, new Turn(Role.Assistant, example.Chosen) { ToolJson = example.ChosenCalls }]);
+        var (tokens, isLearned) = encoder.EncodeTaught(turns);
         var excess = Math.Max(0, tokens.Length - encoder.MaxLength);
         return new SupervisedExample(tokens[excess..], [.. isLearned.Skip(excess).Select(l => l ? TokenPart.Response : TokenPart.Context)]);
     }
@@ -49,14 +50,17 @@ public static class ExampleBuilder
     /// </summary>
     public static PreferencePair Pair(PromptEncoder encoder, PreferenceExample example)
     {
-        var (prompt, chosen) = encoder.EncodeAnswered(example.Prompt, encoder.Beginning(example.Chosen));
-        var (other, rejected) = encoder.EncodeAnswered(example.Prompt, encoder.Beginning(example.Rejected));
+        var (prompt, chosen) = Encode(example.Chosen, example.ChosenCalls);
+        var (other, rejected) = Encode(example.Rejected, example.RejectedCalls);
         // A template may look at the answer for what it puts before it.
         var shared = prompt.AsSpan().CommonPrefixLength(other);
         (chosen, rejected) = ([.. prompt[shared..], .. chosen], [.. other[shared..], .. rejected]);
         prompt = encoder.Fit(prompt[..shared], Math.Max(chosen.Length, rejected.Length));
         int[] Fit(int[] answer) => answer[..Math.Min(answer.Length, encoder.MaxLength - prompt.Length)];
         return new PreferencePair(prompt, Fit(chosen), Fit(rejected));
+
+        (int[], int[]) Encode(string answer, string? calls) =>
+            encoder.EncodeAnswered(example.Prompt, new Turn(Role.Assistant, encoder.Beginning(answer)) { ToolJson = calls }, true);
     }
 
     /// <summary>Whether <see cref="Pair"/> cuts off all in which the two responses differ.</summary>

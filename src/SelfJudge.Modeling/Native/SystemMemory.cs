@@ -10,6 +10,9 @@ public static class SystemMemory
         .Select(file => long.TryParse(File.ReadAllText(file), out var limit) ? limit - OfProcess("RssAnon:") : null)
         .Append(Read("/proc/meminfo", "MemAvailable:") ?? Total - GC.GetGCMemoryInfo().MemoryLoadBytes).Min();
 
+    /// <summary>The most that this process could still get, with swap space. Only Linux says that reliably.</summary>
+    internal static long? Obtainable => Available + Read("/proc/meminfo", "SwapFree:") ?? Total;
+
     /// <summary>Bytes of the machine, or of its container's limit where that is less.</summary>
     public static long? Total => ContainerLimits.Where(File.Exists)
         .Select(file => long.TryParse(File.ReadAllText(file), out var limit) ? limit : (long?)null)

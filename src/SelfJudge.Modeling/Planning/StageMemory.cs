@@ -167,7 +167,7 @@ public static class StageMemory
     private static long PackedBytes(StageLoad load) =>
         load is { IsCpu: true, Prompts.Count: > 0 } and not { HasEightBits: true, Lora: not null }
         ? ModelMemory.Packed(load.Config, load.Lora, isNarrow: load.Lora is not null && load.FrozenBytes < ModelMemory.FloatBytes,
-            load.Quantized) : 0;
+            load.Lora is null ? null : load.Quantized) : 0;
 
     private static long PrefixBytes(StageLoad load) =>
         load.IsCpu ? ModelMemory.PrefixCache(load.Config, load.Judged.Sum(n => (long)n), load.PrefixCacheBytes) : 0;

@@ -15,6 +15,7 @@ public sealed class PromptEncoder
     private static readonly Turn Question = new(Role.User, "Hi");
 
     private readonly TokenNames _names;
+    private readonly string _end;
     private readonly Lazy<bool> _takesSystem;
 
     /// <exception cref="InvalidDataException">The template cannot be rendered; the message names it.</exception>
@@ -30,6 +31,7 @@ public sealed class PromptEncoder
         if (said < 0)
             throw new InvalidDataException($"{dialogue.Name}: the template leaves out what the assistant says");
         var end = answered.Skip(said + 1).Select(p => _names.FindIn(p.Text)).FirstOrDefault(t => t is not null)?.Name;
+        _end = end ?? "";
         (EosToken, EndsAnswers) = (end is null ? tokenizer.EosToken : tokenizer.SpecialTokens[end], end is not null);
     }
 
@@ -82,11 +84,11 @@ public sealed class PromptEncoder
     /// <exception cref="InvalidDataException">It refuses one.</exception>
     public void CheckRoles(IEnumerable<IReadOnlyList<Turn>> dialogues)
     {
-        if (Dialogue is not JinjaTemplate)
-            return;
-        foreach (var turns in dialogues.DistinctBy(d => string.Join(", ", d.Select(t => t.Role))))
+        foreach (var turns in dialogues.DistinctBy(d => string.Join(", ", d.Select(t => (t.Role, ToolTurns.Concerns(t))))))
             try
             {
+                if (turns.Any(ToolTurns.Concerns) && (Dialogue as JinjaTemplate)?.ToJinja(_names, null).Contains("tool_calls") != true)
+                    throw new InvalidDataException($"They use tools, and {Dialogue.Name} cannot write calls: take another model");
                 _ = EncodePrompt([.. turns.Select(t => t with { Content = "Hi" })]);
             }
             catch (InvalidDataException e)
@@ -126,10 +128,35 @@ public sealed class PromptEncoder
     /// <summary>A dialogue's prompt and an answer to it with its end token, as both stand in the text that they are together.</summary>
     /// <param name="isComplete">Whether the answer has its end token.</param>
     /// <exception cref="InvalidDataException">As <see cref="EncodeDialogue"/>.</exception>
-    public (int[] Prompt, int[] Response) EncodeAnswered(IReadOnlyList<Turn> turns, string answer, bool isComplete = true)
+    public (int[] Prompt, int[] Response) EncodeAnswered(IReadOnlyList<Turn> turns, string answer, bool isComplete = true) =>
+        EncodeAnswered(turns, new Turn(Role.Assistant, answer), isComplete);
+
+    /// <summary>The same encoder with its thinking switched, for a revision of the training rules.</summary>
+    internal PromptEncoder With(bool? thinking, int? revision) =>
+        new(Tokenizer, JinjaTemplate.Adjusted(Dialogue, thinking, revision), MaxLength);
+
+    /// <summary>A dialogue that ends with an answer, as a model learns it.</summary>
+    internal EncodedText EncodeTaught(IReadOnlyList<Turn> turns)
+    {
+        if (Dialogue is not JinjaTemplate jinja || turns is not [.., { Role: not Role.Assistant }, var answer])
+            return EncodeDialogue(turns);
+        try
+        {
+            if (!jinja.TeachesAsAsked)
+                return EncodeDialogue(turns);
+        }
+        catch (InvalidDataException) when (answer.Content == "")
+        {
+            // Some templates refuse an empty answer, but a model can give one.
+        }
+
+        return PartEncoder.Encode(Tokenizer, _names, jinja.RenderTaught(turns, _names, _end), begin: false);
+    }
+
+    internal (int[] Prompt, int[] Response) EncodeAnswered(IReadOnlyList<Turn> turns, Turn answer, bool isComplete)
     {
         turns = Ending(turns);
-        var (ids, isLearned) = EncodeDialogue([.. turns, new Turn(Role.Assistant, answer)]);
+        var (ids, isLearned) = EncodeTaught([.. turns, answer]);
         // The template may put more before an answer that is asked for than before one that is given, such as the beginning of a thought.
         var start = ids.AsSpan().CommonPrefixLength(EncodePrompt(turns));
         if (Array.IndexOf(isLearned, true, start) is >= 0 and var first)
@@ -138,7 +165,7 @@ public sealed class PromptEncoder
         // What a template has learned may leave the end token out.
         if (end < ids.Length && ids[end] == EosToken && (end == start || ids[end - 1] != EosToken))
             end++;
-        return (ids[..start], ids[start..(!isComplete && end > start && ids[end - 1] == EosToken ? end - 1 : end)]);
+        return (ids[..start], ids[start..(!isComplete && Array.IndexOf(ids, EosToken, start, end - start) is >= 0 and var at ? at : end)]);
     }
 
     /// <summary>A dialogue's prompt and the beginning of an answer, as the template writes them when the answer is whole.</summary>

@@ -3,7 +3,7 @@ using SelfJudge.Preferences.Templates;
 
 namespace SelfJudge.Modeling.Tokenizers;
 
-/// <summary>Finds what the samples of one dialogue say after their thoughts.</summary>
+/// <summary>Splits the samples of one dialogue into thoughts and answer.</summary>
 internal sealed class SampledAnswers
 {
     private readonly TextTokenizer _tokenizer;
@@ -25,11 +25,16 @@ internal sealed class SampledAnswers
         ThoughtMarks.Of(encoder.Dialogue) is { } marks ? new(encoder, turns, marks) : null;
 
     /// <summary>As <see cref="ThoughtMarks.AnswerOf"/>.</summary>
-    public string? AnswerOf(IEnumerable<int> ids)
+    public string? AnswerOf(IEnumerable<int> ids) => Split(TextOf(ids))?.Answer;
+
+    public (string Thoughts, string Answer)? Split(string text) => _marks.Split(text, _areOpen);
+
+    /// <summary>A sample's whole text, with its marks.</summary>
+    public string TextOf(IEnumerable<int> ids)
     {
         var (decoder, text) = (new StreamingDecoder(_tokenizer), new StringBuilder());
         foreach (var id in ids)
             text.Append(decoder.Feed(id)).Append(_special.GetValueOrDefault(id));
-        return _marks.AnswerOf(text.Append(decoder.Finish()).ToString(), _areOpen);
+        return text.Append(decoder.Finish()).ToString();
     }
 }

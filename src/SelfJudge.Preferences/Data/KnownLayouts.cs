@@ -59,6 +59,8 @@ internal static class KnownLayouts
             row => RowComparison.Of([new Turn(Role.User, row.Value("question") is { ValueKind: JsonValueKind.Object } question
                 ? question.Text("full_text") : row.Text("question"))], row.Text("answer_0"), row.Text("answer_1"),
                 row.Number("score_0") - row.Number("score_1"))) { Keys = ["full_text"] },
+        LabelExports.LabelStudio,
+        LabelExports.Argilla,
         MessageTrees.Trees,
         MessageTrees.Messages,
         new("KTO", ["prompt", "completion", "label"],
@@ -103,7 +105,7 @@ internal static class KnownLayouts
         new("TRL, prompt and completion", ["prompt", "completion"], "`completion` answers `prompt`", row =>
         {
             var prompt = RowTurns.Prompt(row.Value("prompt")!.Value, "prompt");
-            return RowComparison.OfAnswer(prompt, RowTurns.Answer(row.Value("completion"), "completion", prompt));
+            return RowComparison.Of(prompt, RowTurns.AnswerTurn(row.Value("completion"), "completion", prompt), null);
         }),
     ];
 
@@ -132,8 +134,8 @@ internal static class KnownLayouts
 
     private static RowComparison Pair(JsonElement row, IReadOnlyList<Turn> prompt, string chosen = "chosen",
         string rejected = "rejected") =>
-        RowComparison.Of(prompt, RowTurns.Answer(row.Value(chosen), chosen, prompt),
-            RowTurns.Answer(row.Value(rejected), rejected, prompt));
+        RowComparison.Of(prompt, RowTurns.AnswerTurn(row.Value(chosen), chosen, prompt),
+            RowTurns.AnswerTurn(row.Value(rejected), rejected, prompt));
 
     private static IReadOnlyList<Turn> User(JsonElement row, string key) => [new Turn(Role.User, row.Text(key))];
 
@@ -181,6 +183,6 @@ internal static class KnownLayouts
         RowTurns.Dialogue(row.Value(key)!.Value, key) is var turns && turns is not [.., { Role: Role.Assistant }]
             ? throw new KeyNotFoundException($"\"{key}\" does not end with an answer of the assistant")
         : turns.FindLastIndex(t => t is { Role: Role.Assistant, IsLearned: true }) is >= 0 and var last
-            ? RowComparison.OfAnswer(RowTurns.Behind(row.TextOrNone("system"), turns[..last]), turns[last].Content)
+            ? RowComparison.Of(RowTurns.Behind(row.TextOrNone("system"), turns[..last]), turns[last], null)
         : RowComparison.None(turns[..^1], "every answer has the weight 0");
 }

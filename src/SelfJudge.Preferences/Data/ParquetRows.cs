@@ -103,7 +103,8 @@ internal static class ParquetRows
             if (node.Depth > MaxDepth)
                 throw new InvalidDataException($"its schema is nested deeper than {MaxDepth} levels");
             // The levels that make a list bear any name.
-            isRead &= parent.IsList || parent.IsElementOfList || isWanted(element);
+            isRead &= parent.IsList || parent.IsElementOfList || parent.Path().Any(name => name is "tools" or "tool_calls")
+                || isWanted(element);
             var place = kept.Count;
             if (isRead)
                 kept.Add(element);

@@ -91,7 +91,9 @@ public static class PreferenceFiles
     /// <exception cref="DataException">A row is malformed, or there is none; the message names file and line.</exception>
     public static IReadOnlyList<GivenAnswer> ReadAnswers(string path) =>
         ReadRows(path, row => new GivenAnswer(RowTurns.Behind(PromptColumns.SystemOf(row), KnownLayouts.Prompt(row)),
-            row.Text(Array.Find(AnswerKeys, key => row.Value(key) is not null) ?? Array.Find(AnswerKeys, key => row.Has(key)) ?? "answer"),
+            ThoughtMarks.Marked(row.Text(Array.Find(AnswerKeys, key => row.Value(key) is not null)
+                ?? Array.Find(AnswerKeys, key => row.Has(key)) ?? "answer"),
+                row.Has("thoughts") ? row.Value("response")?.ToString() : null),
             AnswerTokens(row)));
 
     /// <summary>The pairs of a path, each row accounted for in the report. Large data is not held in memory: a pair is read again whenever

@@ -23,11 +23,7 @@ internal static class PromptColumns
         .FirstOrDefault(text => !string.IsNullOrWhiteSpace(text), "");
 
     public static RowComparison Behind(string system, RowComparison comparison) => system.Length == 0 ? comparison
-        : new(RowTurns.Behind(system, comparison.Prompt), random =>
-        {
-            var made = comparison.Pairs(random);
-            return made with { Pairs = [.. made.Pairs.Select(pair => pair with { Prompt = RowTurns.Behind(system, pair.Prompt) })] };
-        });
+        : comparison.With(prompt => RowTurns.Behind(system, prompt));
 
     /// <summary>The columns of a row that look like a part of its prompt, and whose text the prompt lacks.</summary>
     public static IEnumerable<string> Unread(JsonElement row, RowLayout layout, RowComparison read) =>

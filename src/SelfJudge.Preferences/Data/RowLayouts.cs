@@ -1,6 +1,8 @@
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Preferences.Settings;
+using SelfJudge.Preferences.Templates;
 
 namespace SelfJudge.Preferences.Data;
 
@@ -8,6 +10,8 @@ namespace SelfJudge.Preferences.Data;
 internal sealed record RowLayouts
 {
     private const string ColumnsOption = "--columns prompt=…,chosen=…,rejected=…, or data.columns in a recipe";
+
+    private const string Tools = "tools";
 
     // Runs that began under an earlier revision go on with the rows that they had.
     private const int WholeRowsFrom = Revisions.Third;
@@ -66,7 +70,9 @@ internal sealed record RowLayouts
 
     /// <summary>A row as layouts are to read it (<see cref="RowNormalizer"/>).</summary>
     public JsonElement Normalize(JsonElement row, Action<string> note) =>
-        Revision == Revisions.First ? Recased(row) : RowNormalizer.Normalize(Recased(row), _given?.Columns ?? [], note);
+        Revision == Revisions.First ? Recased(row) : RowNormalizer.Normalize(
+            _given is null && row.ValueKind == JsonValueKind.Object && !Fits([.. row.EnumerateObject().Select(column => column.Name)])
+                ? LabelExports.Nested(Recased(row)) : row, _given?.Columns ?? [], note, Revision >= Revisions.Fourth);
 
     /// <summary>The system message that goes before a row's prompt, whatever its layout; empty if there is none.</summary>
     public string SystemOf(JsonElement row) => IsCorrected && _given is null ? PromptColumns.SystemOf(row) : "";
@@ -78,7 +84,15 @@ internal sealed record RowLayouts
         var system = SystemOf(rows[0]);
         List<RowComparison> read = [.. layout.Read(rows).Select(comparison => PromptColumns.Behind(system, comparison))];
         foreach (var column in read.Count == 0 ? [] : PromptColumns.Unread(rows[0], layout, read[0]))
-            note(Unread(column));
+            if (column != Tools || Revision < Revisions.Fourth)
+                note(Unread(column));
+            else
+                read = read.ConvertAll(comparison => comparison.With(prompt => Offered(prompt, $"{rows[0].Value(Tools)}")));
+        if (_given is not null || TakesPrompts || !LabelExports.IsTie(rows[0]))
+            return read;
+        if (Revision >= Revisions.Fourth)
+            return read.ConvertAll(comparison => RowComparison.None(comparison.Prompt, RowComparison.Tie));
+        note($"this row is a tie by its own columns, and is learned as a preference unless the recipe has revision: {Revisions.Fourth}");
         return read;
     }
 
@@ -88,6 +102,7 @@ internal sealed record RowLayouts
         (true, not null) => $"; add system={column} to the named columns",
         (true, _) when !IsCorrected => $" {ToCorrect}",
         (true, _) => ": it is no text, or the prompt has another system message",
+        _ when column == Tools => $" except in a run with revision: {Revisions.Fourth}",
         _ => "; if the model is to see it, put its text into the prompt",
     };
 
@@ -122,8 +137,24 @@ internal sealed record RowLayouts
             var lower = KeysFor([.. columns.Select(column => column.ToLowerInvariant())]);
             keys.UnionWith([.. lower, .. columns.Where(column => lower.Contains(column.ToLowerInvariant()))]);
         }
-        keys.UnionWith(columns.Where(column => IsCorrected && PromptColumns.IsSystem(column)));
+        keys.UnionWith(columns.Where(column => IsCorrected && PromptColumns.IsSystem(column)
+            || columns.Contains("chosen") && LabelExports.IsOfTies(column) || column == Tools && Revision >= Revisions.Fourth));
+        if (!Fits(columns) && columns.Any(column => column.EndsWith(LabelExports.Responses, StringComparison.Ordinal)))
+            keys.UnionWith(columns);
         return keys;
+    }
+
+    // The column is a list, or the same written as a text.
+    private static IReadOnlyList<Turn> Offered(IReadOnlyList<Turn> prompt, string tools)
+    {
+        try
+        {
+            return prompt.Count == 0 ? prompt : ToolTurns.With(prompt, new() { [Tools] = JsonNode.Parse(tools) });
+        }
+        catch (JsonException)
+        {
+            throw new KeyNotFoundException($"\"{Tools}\" must be a list of JSON schemas");
+        }
     }
 
     private static IReadOnlyList<RowLayout> PairsOf(int revision) => revision > Revisions.First ? KnownLayouts.Pairs

@@ -9,6 +9,9 @@ internal static class RowNormalizer
     /// <summary>The key, of the value true, of a turn that is read and not learned.</summary>
     public const string ContextOnly = "selfjudge_context_only";
 
+    /// <summary>The key of a turn that is read as a call of tools, or as a tool's result.</summary>
+    public const string OfTools = "selfjudge_of_tools";
+
     private static readonly string[] Answers = ["chosen", "rejected", "completion", "rejected_response"];
     private static readonly string[] Dialogues = ["prompt", "messages", "conversations", "rejected_messages", .. Answers];
 
@@ -16,12 +19,13 @@ internal static class RowNormalizer
     private static readonly string[] Weights = ["weight", "train", "training", "loss"];
 
     /// <summary>Keys of turns that are honoured or named, and have to be read from Parquet files for that.</summary>
-    public static IReadOnlyList<string> TurnKeys { get; } = [.. Weights, "reasoning_content", "thinking", "tool_calls"];
+    public static IReadOnlyList<string> TurnKeys { get; } =
+        [.. Weights, "reasoning_content", "thinking", "tool_calls", "tool_call_id", "name"];
 
     /// <param name="named">Further columns that hold prompts or responses.</param>
     /// <param name="note">Hears what is changed, and each key of a turn that is not read.</param>
     /// <exception cref="KeyNotFoundException">A column holds turns that cannot be read.</exception>
-    public static JsonElement Normalize(JsonElement row, IEnumerable<string> named, Action<string> note)
+    public static JsonElement Normalize(JsonElement row, IEnumerable<string> named, Action<string> note, bool readsTools = false)
     {
         if (row.ValueKind != JsonValueKind.Object)
             return row;
@@ -35,7 +39,8 @@ internal static class RowNormalizer
             }
             if (columns[key] is JsonArray turns)
                 foreach (var turn in turns.OfType<JsonObject>().Where(t => t.ContainsKey("role") || t.ContainsKey("from")))
-                    isChanged |= ReadKeys(turn, note);
+                    isChanged |= readsTools && ($"{turn["role"]}" == "tool" || turn["tool_calls"] is JsonArray { Count: > 0 })
+                        ? ReadKeys(turn, _ => { }) | turn.TryAdd(OfTools, true) : ReadKeys(turn, note);
         }
         isChanged |= SplitTranscript(columns, note);
         return isChanged ? JsonSerializer.SerializeToElement(columns) : row;

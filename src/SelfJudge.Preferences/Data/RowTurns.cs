@@ -24,15 +24,21 @@ internal static class RowTurns
         string.IsNullOrWhiteSpace(system) || turns is [{ Role: Role.System }, ..] ? turns : [new Turn(Role.System, system), .. turns];
 
     /// <summary>An answer: a text, a turn of the assistant, or a list of that one turn, behind the prompt or not.</summary>
-    public static string Answer(JsonElement? value, string key, IReadOnlyList<Turn> prompt)
+    public static string Answer(JsonElement? value, string key, IReadOnlyList<Turn> prompt) =>
+        AnswerTurn(value, key, prompt) is { ToolJson: null } turn ? turn.Content
+            : throw new KeyNotFoundException($"\"{key}\" calls tools, which only the layouts of TRL and OpenAI can hold");
+
+    /// <summary>The same as a turn, which may call tools.</summary>
+    public static Turn AnswerTurn(JsonElement? value, string key, IReadOnlyList<Turn> prompt)
     {
         if (value is not { ValueKind: JsonValueKind.Array or JsonValueKind.Object } made)
-            return value is { ValueKind: JsonValueKind.String } text ? text.GetString()! : throw RowValues.NoText(key, value);
+            return value is { ValueKind: JsonValueKind.String } text ? new Turn(Role.Assistant, text.GetString()!)
+                : throw RowValues.NoText(key, value);
         var turns = made.ValueKind == JsonValueKind.Object ? [Turn(made, key)] : Dialogue(made, key);
         // Some data sets repeat the prompt in front of the answer.
         if (turns.Count == prompt.Count + 1 && turns.SkipLast(1).SequenceEqual(prompt))
             turns = turns[^1..];
-        return turns is [{ Role: Role.Assistant } answer] ? answer.Content
+        return turns is [{ Role: Role.Assistant } answer] ? answer
             : throw new KeyNotFoundException($"\"{key}\" must be one turn of the assistant");
     }
 
@@ -40,7 +46,7 @@ internal static class RowTurns
         turns.ValueKind == JsonValueKind.Array ? [.. turns.EnumerateArray().Select(t => Turn(t, key))]
         : throw new KeyNotFoundException($"\"{key}\" is not a text, nor a list of turns");
 
-    /// <summary>A dialogue that may have a tool's turns and calls of tools, which training data may not.</summary>
+    /// <summary>A dialogue that may have a tool's turns and calls of tools, each as it is written.</summary>
     public static List<Turn> WithTools(JsonElement turns) => [.. turns.EnumerateArray().Select(turn =>
         (turn.ValueKind == JsonValueKind.Object ? $"{turn.Value("role")}" : "") switch
         {
@@ -54,6 +60,10 @@ internal static class RowTurns
     {
         if (turn.ValueKind != JsonValueKind.Object)
             throw new KeyNotFoundException($"\"{key}\" has a turn that is no {{\"role\": \"…\", \"content\": \"…\"}}");
+        if (turn.Has(RowNormalizer.OfTools))
+            return OfTools(turn, key) with { IsLearned = turn.Value(RowNormalizer.ContextOnly) is null };
+        if (turn.Value("tool_calls") is not null && turn.Value("content") is null)
+            throw new KeyNotFoundException($"\"{key}\" has tool calls, which only a run with revision: 4 reads");
         var isShareGpt = turn.Value("role") is null && turn.Value("from") is not null;
         var role = turn.Value(isShareGpt ? "from" : "role") is { } named ? named.ToString()
             : throw new KeyNotFoundException($"a turn of \"{key}\" has no \"role\"");
@@ -61,6 +71,24 @@ internal static class RowTurns
         return new Turn(found ?? throw new KeyNotFoundException($"unknown role '{role}': a turn is of {Roles.Known}"),
             Content(turn, key, isShareGpt ? "value" : "content"))
         { IsLearned = found != Role.Assistant || turn.Value(RowNormalizer.ContextOnly) is null };
+    }
+
+    private static Turn OfTools(JsonElement turn, string key)
+    {
+        var text = turn.Value("content") is null ? "" : Content(turn, key, "content");
+        try
+        {
+            return $"{turn.Value("role")}" == "tool"
+                ? ToolTurns.Result($"{turn.Value("tool_call_id")}", text, turn.Value("name")?.ToString())
+                : ToolTurns.Calling(text, turn.Value("reasoning_content")?.ToString(), [.. turn.Items("tool_calls").Select(CallOf)]);
+        }
+        catch (JsonException)
+        {
+            throw new KeyNotFoundException($"a tool call in \"{key}\" has arguments that are no JSON");
+        }
+
+        static (string, ToolCall) CallOf(JsonElement call) => ($"{call.Value("id")}",
+            new ToolCall((call.Value("function") ?? call).Text("name"), $"{(call.Value("function") ?? call).Value("arguments")}"));
     }
 
     // A text, or a list of parts, which are texts.

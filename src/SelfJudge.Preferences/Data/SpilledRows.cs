@@ -28,8 +28,12 @@ internal static class SpilledRows
             writer.Write(turn.Content);
             writer.Write(turn.IsLearned);
             writer.Write(turn.Row ?? "");
+            writer.Write(turn.ToolJson ?? "");
+            writer.Write(turn.VariablesJson ?? "");
         }
     }
+
+    private static string? Json(BinaryReader reader) => reader.ReadString() is [_, ..] json ? json : null;
 
     private static Turn[] ReadTurns(BinaryReader reader)
     {
@@ -38,7 +42,9 @@ internal static class SpilledRows
             turns[i] = new Turn((Role)reader.ReadByte(), reader.ReadString())
             {
                 IsLearned = reader.ReadBoolean(),
-                Row = reader.ReadString() is { Length: > 0 } row ? row : null,
+                Row = Json(reader),
+                ToolJson = Json(reader),
+                VariablesJson = Json(reader),
             };
         return turns;
     }
@@ -49,6 +55,8 @@ internal static class SpilledRows
         writer.Write(pair.Chosen);
         writer.Write(pair.Rejected);
         writer.Write(pair.IsAnswer);
+        writer.Write(pair.ChosenCalls ?? "");
+        writer.Write(pair.RejectedCalls ?? "");
         foreach (var text in new[] { pair.ChosenRationale, pair.RejectedRationale, pair.Principle, pair.PolicySystem })
         {
             writer.Write(text is not null);
@@ -61,6 +69,7 @@ internal static class SpilledRows
     {
         string? Text() => reader.ReadBoolean() ? reader.ReadString() : null;
         var pair = new PreferenceExample(ReadTurns(reader), reader.ReadString(), reader.ReadString()) { IsAnswer = reader.ReadBoolean() };
+        pair = pair with { ChosenCalls = Json(reader), RejectedCalls = Json(reader) };
         return pair with { ChosenRationale = Text(), RejectedRationale = Text(), Principle = Text(), PolicySystem = Text() };
     }
 }

@@ -16,6 +16,11 @@ public sealed record PreferenceExample(IReadOnlyList<Turn> Prompt, string Chosen
     /// <summary>Whether it is an answer that was compared with none: <see cref="Rejected"/> is empty, and only the policy learns
     /// it.</summary>
     public bool IsAnswer { get; init; }
+
+    /// <summary>The chosen answer as <see cref="Turn.ToolJson"/>, if it calls tools.</summary>
+    internal string? ChosenCalls { get; init; }
+
+    internal string? RejectedCalls { get; init; }
 }
 
 /// <summary>What a run learns from.</summary>

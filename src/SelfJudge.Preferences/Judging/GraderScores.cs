@@ -10,12 +10,21 @@ public sealed class GraderScores(IReadOnlyList<(string Name, double Weight)> gra
     /// <summary>The figure that every step has whose samples graders judged.</summary>
     public const string Unscored = "rewards/unscored";
 
+    /// <summary>The share of a step's prompts whose samples all got the same score, or none.</summary>
+    internal const string Equal = "rewards/equal";
+
     /// <summary>Each completion's weighted sum. As in TRL, a missing score adds nothing. Null if no grader gave one.</summary>
     public IReadOnlyList<double?> Totals { get; } = [.. Enumerable.Range(0, scores[0].Count).Select(i =>
         scores.Any(given => given[i] is not null) ? graders.Zip(scores, (term, given) => term.Weight * given[i]).Sum() : null)];
 
     /// <summary>The totals, with the mean of the others for a missing one. So it cannot knock the best completion out.</summary>
     public IReadOnlyList<double> Rewards => [.. Totals.Select(total => total ?? Totals.Average() ?? 0)];
+
+    internal bool Differ => Totals.OfType<double>().Distinct().Count() > 1;
+
+    /// <summary>What each grader gave one completion.</summary>
+    internal Dictionary<string, double?> Of(int completion) =>
+        graders.Zip(scores, (term, given) => (term.Name, given[completion])).ToDictionary();
 
     /// <summary>Each grader's mean under TRL's name, the mean total, and the share of completions without any score.</summary>
     public IEnumerable<KeyValuePair<string, double>> Figures()

@@ -56,6 +56,9 @@ public sealed record Judgments(IReadOnlyList<PairJudgment> Pairs)
     /// <summary>The verdicts. An answer that names neither response prefers neither.</summary>
     public IReadOnlyList<Verdict> Verdicts => [.. Pairs.Select(p => p.Verdict ?? Verdict.Unreadable)];
 
+    /// <summary>The judgment of two candidates, for a win rate. If one has no score, there is no verdict.</summary>
+    internal PairJudgment OfTwo => Grades?.Any(grade => grade.IsMissing) == true ? new PairJudgment(null, []) : Pairs[0];
+
     /// <summary>The judgments that follow from the grades of all candidates.</summary>
     public static Judgments Of(Candidates candidates, IReadOnlyList<Grade> grades, IReadOnlyList<(int First, int Second)> pairs)
     {

@@ -19,5 +19,5 @@ public abstract class PointwiseJudge : IJudge, IPairJudge
     }
 
     public async Task<PairJudgment> Judge(IReadOnlyList<Turn> prompt, string first, string second, CancellationToken cancellation) =>
-        (await Compare(new Candidates(prompt, [first, second]), [(0, 1)], null, cancellation)).Pairs[0];
+        (await Compare(new Candidates(prompt, [first, second]), [(0, 1)], null, cancellation)).OfTwo;
 }

@@ -14,6 +14,9 @@ public sealed record ModelRecipe
     [Setting("The name or file of a dialogue template. \"auto\" means the model's chat_template, and is the default when path is set.")]
     public string DialogueTemplate { get; init; } = "world";
 
+    [Setting("Whether a model that can think aloud does so before it answers. The default is its chat template's.")]
+    public bool? Thinking { get; init; }
+
     [Setting("The longest sequence of prompt and answer, in tokens. The default is the model's limit. Longer dialogues lose their "
         + "beginning; longer judge prompts lose text of context and responses.", AtLeast = 16, AtMost = 16_777_216)]
     public int? MaxLength { get; init; }

@@ -11,8 +11,11 @@ namespace SelfJudge.Preferences.Templates;
 /// </summary>
 /// <param name="name">What people are shown: where it comes from.</param>
 /// <exception cref="InvalidDataException">It is no such template; the message names it and the line.</exception>
-public sealed class JinjaTemplate(string name, string source) : IDialogueTemplate
+public sealed partial class JinjaTemplate(string name, string source) : IDialogueTemplate
 {
+    /// <summary>The variable by which templates switch thinking on and off.</summary>
+    internal const string Switch = "enable_thinking";
+
     private const long MaxBytes = 4 << 20;
 
     private readonly ChatTemplate _template = Named(name, () => ChatTemplate.Parse(source));
@@ -27,6 +30,28 @@ public sealed class JinjaTemplate(string name, string source) : IDialogueTemplat
 
     /// <summary>The time that it is told where it asks.</summary>
     public DateTimeOffset Now { get; init; } = DateTimeOffset.UnixEpoch;
+
+    /// <summary>Null leaves it to the template.</summary>
+    internal bool? Thinking { get; private init; }
+
+    /// <summary>Whether answers are learned by <see cref="RenderTaught"/>, as they are from revision 4 on.</summary>
+    internal bool TeachesAsAsked { get; private init; } = true;
+
+    private ThoughtMarks? Thoughts => ThoughtMarks.Of(this);
+
+    /// <summary>Any template with its thinking switched, for a revision of the training rules.</summary>
+    /// <exception cref="InvalidDataException">It is to think, and knows no thoughts.</exception>
+    internal static IDialogueTemplate Adjusted(IDialogueTemplate template, bool? thinking, int? revision) =>
+        thinking == true && ThoughtMarks.Of(template) is null
+            ? throw new InvalidDataException($"{template.Name}: this template knows no thoughts, so thinking cannot be switched on")
+        : template is not JinjaTemplate own ? template
+        : new JinjaTemplate(own.Name, own.ToJinja(TokenNames.None, null))
+        {
+            Variables = own.Variables,
+            Now = own.Now,
+            Thinking = thinking,
+            TeachesAsAsked = revision is null or >= Settings.Revisions.Fourth,
+        };
 
     /// <exception cref="ArgumentException">There is no such file, or no template in it.</exception>
     public static JinjaTemplate Load(string path)
@@ -67,7 +92,7 @@ public sealed class JinjaTemplate(string name, string source) : IDialogueTemplat
 
     public IReadOnlyList<TemplatePart> Render(IReadOnlyList<Turn> turns, TokenNames tokens)
     {
-        var text = Text(turns);
+        var text = Text(turns, tokens);
         return turns is not [.., { Role: Role.Assistant }] ? [.. text.Runs.Select(r => Part(r, isLearned: false))]
             : turns.All(t => t.IsLearned) && text.Runs.Any(r => r.Marks.HasFlag(TextMarks.Generation))
                 ? [.. text.Runs.Select(r => Part(r, r.Marks.HasFlag(TextMarks.Generation)))]
@@ -82,7 +107,7 @@ public sealed class JinjaTemplate(string name, string source) : IDialogueTemplat
         {
             if (turns[i] is not { Role: Role.Assistant, IsLearned: true })
                 continue;
-            var (prompt, answered) = (Text([.. turns.Take(i)]).Value, Text([.. turns.Take(i + 1)]));
+            var (prompt, answered) = (Text([.. turns.Take(i)], tokens).Value, Text([.. turns.Take(i + 1)], tokens));
             if (!text.Value.StartsWith(prompt, StringComparison.Ordinal)
                 || !text.Value.StartsWith(answered.Value, StringComparison.Ordinal))
             {
@@ -91,13 +116,16 @@ public sealed class JinjaTemplate(string name, string source) : IDialogueTemplat
             }
             answers.Add(Answer(answered, prompt.Length, tokens));
         }
-        var last = turns.Count == 1 ? 0 : text.Value.AsSpan().CommonPrefixLength(Text([.. turns.Take(turns.Count - 1)]).Value);
+        var last = turns.Count == 1 ? 0 : text.Value.AsSpan().CommonPrefixLength(Text([.. turns.Take(turns.Count - 1)], tokens).Value);
         answers.Add(Answer(text, last, tokens));
         return answers;
     }
 
     // Behind what the assistant said stands the template's own text alone, to the end.
-    private static (int Start, int End) Answer(MarkedText answered, int start, TokenNames tokens)
+    private static (int Start, int End) Answer(MarkedText answered, int start, TokenNames tokens) => (start,
+        tokens.FindIn(answered.Value, EndOfContent(answered, start)) is { } end ? end.At + end.Name.Length : answered.Value.Length);
+
+    private static int EndOfContent(MarkedText answered, int start)
     {
         var (at, said) = (0, start);
         foreach (var run in answered.Runs)
@@ -106,7 +134,7 @@ public sealed class JinjaTemplate(string name, string source) : IDialogueTemplat
             if (at > start && run.Marks.HasFlag(TextMarks.Content))
                 said = at;
         }
-        return (start, tokens.FindIn(answered.Value, said) is { } end ? end.At + end.Name.Length : answered.Value.Length);
+        return said;
     }
 
     private static List<TemplatePart> Marked(MarkedText text, List<(int Start, int End)> answers)
@@ -127,21 +155,48 @@ public sealed class JinjaTemplate(string name, string source) : IDialogueTemplat
 
     private static TemplatePart Part(TextRun run, bool isLearned) => new(run.Text, !run.Marks.HasFlag(TextMarks.Content), isLearned);
 
-    private MarkedText Text(IReadOnlyList<Turn> turns)
+    private MarkedText Text(IReadOnlyList<Turn> turns, TokenNames tokens)
     {
         var variables = Variables.ToDictionary(v => v.Key, v => (object?)v.Value);
         variables["messages"] = turns.Select(t => t.ToolJson is { } raw ? ValueOf(JsonElement.Parse(raw)) : new Dictionary<string, object?>
         {
             ["role"] = t.Role.ToString().ToLowerInvariant(),
-            ["content"] = MarkedText.Content(t.Content),
+            ["content"] = t.Role == Role.Assistant ? Said(t.Content, tokens) : MarkedText.Content(t.Content),
         }).ToList();
         variables["add_generation_prompt"] = turns is not [.., { Role: Role.Assistant }];
         variables["tools"] = variables["documents"] = null;
-        if (turns is [{ VariablesJson: { } json }, ..])
+        if (Thinking is { } thinks)
+            variables[Switch] = variables["thinking"] = thinks; // the second is Granite's
+        if (turns.FirstOrDefault(turn => turn.VariablesJson is not null)?.VariablesJson is { } json)
             foreach (var variable in JsonElement.Parse(json).EnumerateObject())
                 variables[variable.Name] = ValueOf(variable.Value);
-        return Named(name, () => _template.Render(variables, Now));
+        var text = Named(name, () => _template.Render(variables, Now));
+        return variables.GetValueOrDefault(Switch) is false && turns is not [.., { Role: Role.Assistant }] && Thoughts is { } marks
+            ? WithoutThinking(text, marks) : text;
     }
+
+    // A template without a switch gets an empty thought at the end of its prompt.
+    private MarkedText WithoutThinking(MarkedText prompt, ThoughtMarks marks) =>
+        Opens(prompt, marks) ? prompt + Control($"\n{marks.Closing}\n\n")
+        : source.Contains(Switch, StringComparison.Ordinal) || source.Contains("if thinking", StringComparison.Ordinal) ? prompt
+        : prompt + Control($"{marks.Opening}{marks.Label}\n\n{marks.Closing}\n\n");
+
+    // In what the assistant says, the marks of thoughts are their tokens.
+    private MarkedText Said(string text, TokenNames tokens)
+    {
+        if (!TeachesAsAsked || Thoughts is not { } marks || tokens.FindIn(marks.Closing) is null)
+            return MarkedText.Content(text);
+        var said = Control("");
+        var names = new TokenNames([marks.Opening, marks.Closing], "");
+        for (; names.FindIn(text) is var (at, mark); text = text[(at + mark.Length)..])
+            said = said + MarkedText.Content(text[..at]) + Control(mark);
+        return said + MarkedText.Content(text);
+    }
+
+    private static MarkedText Control(string text) => text;
+
+    private static bool Opens(MarkedText prompt, ThoughtMarks marks) =>
+        prompt.Value[EndOfContent(prompt, 0)..].TrimEnd().EndsWith(marks.Opening + marks.Label, StringComparison.Ordinal);
 
     private static object? ValueOf(JsonElement json) => json.ValueKind switch
     {

@@ -22,7 +22,32 @@ public sealed record ThoughtMarks(string Opening, string Closing, string Label =
 
     /// <summary>What a reply says after its thoughts: empty if it never leaves them, and null if it has none.</summary>
     /// <param name="areOpen">Whether the reply begins within its thoughts.</param>
-    public string? AnswerOf(string reply, bool areOpen) =>
-        !areOpen && !reply.TrimStart().StartsWith(Opening, StringComparison.Ordinal) ? null
-        : reply.Split(Closing, 2) is [_, var answer] ? answer.TrimStart() : "";
+    public string? AnswerOf(string reply, bool areOpen) => Split(reply, areOpen)?.Answer;
+
+    /// <summary>A reply's thoughts without their marks, and its answer; null if it has no thoughts.</summary>
+    internal (string Thoughts, string Answer)? Split(string reply, bool areOpen)
+    {
+        if (!areOpen && !reply.TrimStart().StartsWith(Opening, StringComparison.Ordinal))
+            return null;
+        var parts = WithoutOpening(reply).Split(Closing, 2);
+        return (parts[0].Trim(), parts is [_, var answer] ? answer.TrimStart() : "");
+    }
+
+    internal string WithoutOpening(string reply) => reply.TrimStart() is var text && !text.StartsWith(Opening, StringComparison.Ordinal)
+        ? reply : text[(text.StartsWith(Opening + Label, StringComparison.Ordinal) ? Opening + Label : Opening).Length..].TrimStart();
+
+    /// <summary>The same for a text whose model is not known. A closing mark alone ends thoughts that the prompt opened.</summary>
+    internal static (string Thoughts, string Answer) SplitAny(string text) => Known.Select(marks => marks.Split(text,
+        text.Contains(marks.Closing, StringComparison.Ordinal) && !text.Contains(marks.Opening, StringComparison.Ordinal)))
+        .FirstOrDefault(parts => parts is not null) ?? ("", text);
+
+    /// <summary>
+    /// A reply as <see cref="SplitAny"/> can read it. Thoughts that the prompt opened and that never end have no mark, and get one.
+    /// </summary>
+    internal static string Marked(string reply, string? answer) =>
+        answer == "" && SplitAny(reply).Answer != "" ? Think.Opening + reply : reply;
+
+    /// <summary>What a summary says of some answers; null if all of them left their thoughts.</summary>
+    internal static string? Unfinished(int count, int all) => count == 0 ? null
+        : $"{count} of {all} answers never left their thoughts, and count as empty: raise --max-new-tokens, or use --thinking off";
 }

@@ -19,6 +19,7 @@ internal sealed class EvaluationScores(Recipe recipe, TrainingData data)
     private readonly List<PolicyScores> _policies = [];
     private readonly List<(string Stage, int Samples, PolicyScores Scores, SelectionQuality? Quality)> _tournaments = [];
     private readonly List<AnswerRow> _answers = [];
+    private readonly Dictionary<PolicyScores, List<Completion>> _samples = [];
 
     /// <summary>Data with only prompts has no held-out set: answers to some training prompts are shown, and nothing is measured.</summary>
     public bool IsShownOnly => IsNotMeasured(recipe);
@@ -30,6 +31,8 @@ internal sealed class EvaluationScores(Recipe recipe, TrainingData data)
 
     /// <summary>The tournament that the report draws.</summary>
     public BracketResult? Bracket { get; private set; }
+
+    public int[] IdsOf(PolicyScores policy, int prompt) => _samples[policy][prompt].Ids;
 
     /// <summary>Scores the first sample of each prompt.</summary>
     public void AddAnswers(string stage, IReadOnlyList<PromptOutcome> outcomes)
@@ -108,8 +111,13 @@ internal sealed class EvaluationScores(Recipe recipe, TrainingData data)
     }
 
     // Graders get the whole text, as they do in training.
-    private PolicyScores Score(string name, IEnumerable<Completion> answers) =>
-        WorldGateway.Score(recipe, name, [.. answers.Select(a => recipe.Judge.Graders.Count > 0 ? a.Text : a.JudgedText())]);
+    private PolicyScores Score(string name, IEnumerable<Completion> answers)
+    {
+        var all = answers.ToList();
+        var scores = WorldGateway.Score(recipe, name, all.ConvertAll(a => recipe.HasGraders() ? a.GradedText() : a.JudgedText()));
+        _samples[scores] = all;
+        return scores;
+    }
 
     private void Note(string stage, int samples, PolicyScores scores) =>
         _answers.AddRange(Enumerable.Range(0, Prompts.Count)

@@ -17,18 +17,19 @@ internal sealed class GradeLog(string path)
         new(new AppendedRows<Row>(path).Read().DistinctBy(row => row.Key).Select(row => KeyValuePair.Create(row.Key, row.Scores))));
 
     /// <summary>A grader that asks this one only for scores that are not stored yet.</summary>
-    public IGrader Around(string name, IGrader grader) => new Stored(name, grader, this);
+    /// <param name="code">The grader's source. Scores from before an edit are not used.</param>
+    public IGrader Around(string name, IGrader grader, string code = "") => new Stored(name, code, grader, this);
 
     private static string KeyOf(string name, Candidates candidates) => Convert.ToHexStringLower(XxHash128.Hash(
         JsonSerializer.SerializeToUtf8Bytes(new { name, candidates.Prompt, candidates.Prompt[^1].Row, candidates.Texts })));
 
     private sealed record Row(string Key, string Grader, IReadOnlyList<double?> Scores);
 
-    private sealed class Stored(string name, IGrader grader, GradeLog log) : IGrader
+    private sealed class Stored(string name, string code, IGrader grader, GradeLog log) : IGrader
     {
         public async Task<IReadOnlyList<double?>> Score(Candidates candidates, CancellationToken cancellation)
         {
-            var key = KeyOf(name, candidates);
+            var key = KeyOf(name + code, candidates);
             if (log._known.Value.TryGetValue(key, out var known))
                 return known;
             var scores = await grader.Score(candidates, cancellation);

@@ -12,6 +12,9 @@ internal sealed class RegisteredGrader(string name, IGrader grader, GraderRecipe
 
     public string Name => name;
 
+    /// <summary>Its source when it was opened; empty if it has none.</summary>
+    public string Code { get; } = definition is null ? "" : GraderSources.TextOf(definition);
+
     public GraderRecipe? Definition => definition;
 
     public async Task<IReadOnlyList<double?>> Score(Candidates candidates, CancellationToken cancellation)

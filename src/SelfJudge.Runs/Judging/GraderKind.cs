@@ -35,17 +35,13 @@ internal sealed class GraderKind(IEnumerable<RegisteredGrader> registered, IAdde
     {
         var grader = Registered(name);
         // The oracle costs nothing, and would only fill the file.
-        return Log is null || grader == _graders[0] ? grader : Log.Around(name, grader);
+        return Log is null || grader == _graders[0] ? grader : Log.Around(name, grader, grader.Code);
     }
 
     // The graders are found when they are asked. A run asks on its own silo, so its model hosts need not have them.
     public override IJudge Open(JudgeRef judge) => new Summing(GraderSum.Parse(judge.Name)!, this);
 
     public override Task Check(JudgeRef judge, IReadOnlyList<Turn> prompt) =>
-        GraderSum.Parse(judge.Name)!.Score(Find, Trial(prompt), CancellationToken.None);
-
-    /// <summary>The same with token ids, which graders get in training.</summary>
-    public Task CheckForTraining(JudgeRef judge, IReadOnlyList<Turn> prompt) =>
         GraderSum.Parse(judge.Name)!.Score(Find, Trial(prompt) with { Ids = new SampledIds([], [[0], [1]]) }, CancellationToken.None);
 
     /// <exception cref="RecipeException">The recipe has a grader that the silo does not have.</exception>

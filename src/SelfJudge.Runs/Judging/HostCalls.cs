@@ -29,7 +29,8 @@ internal static class HostCalls
 
     public static ModelSource ToSource(this ModelReference model) =>
         new(model.Folder, model.Initial?.ToInitialModel(), model.BaseId, model.DialogueTemplate, model.MaxLength, model.MaxActiveSequences,
-            model.Date);
+            model.Date)
+        { Thinking = model.Thinking, Revision = model.Revision };
 
     private static InitialModel ToInitialModel(this InitialModelSettings s) => new(new DecoderConfig
     {

@@ -67,7 +67,7 @@ public static class JudgeCatalog
     {
         string IdOf(string path) => $"{runId}/named/{RecipePaths.Absolute(path)}";
         ModelReference Model(string path, string? on) =>
-            new(IdOf(path), path, null, on, recipe.Model.DialogueTemplate, Date: RunModels.Began(run));
+            new(IdOf(path), path, null, on, recipe.Model.DialogueTemplate, Date: RunModels.Began(run)) { Revision = recipe.Revision };
         if (!AdapterFolder.IsAdapter(folder))
             return [Model(folder, null)];
         var under = AdapterFolder.ReadConfig(folder).BaseModel

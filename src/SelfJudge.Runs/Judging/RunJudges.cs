@@ -19,14 +19,12 @@ internal static class RunJudges
                 && JudgeNeeds.FindProblem(stage, judge, JudgeKind.Of(judge, kinds).Abilities) is var (key, what))
                 throw new RecipeException($"stages.{stage.Name}.{key}: {what}");
         var prompt = data.PromptCount == 0 ? data.HeldOutPrompts.ElementAtOrDefault(0) ?? [] : data.Prompt(0);
-        // Only in training do graders get token ids, so the evaluation's are tried first, and without.
         foreach (var judge in stages.Select(recipe.JudgeOf).Prepend(recipe.EvaluationJudge()).Where(j => j.Kind is not null).Distinct())
-            await (JudgeKind.Of(judge, kinds) is GraderKind graders && judge != recipe.EvaluationJudge()
-                ? graders.CheckForTraining(judge, prompt) : JudgeKind.Of(judge, kinds).Check(judge, prompt));
+            await JudgeKind.Of(judge, kinds).Check(judge, prompt);
         var registered = kinds.OfType<GraderKind>().SingleOrDefault() ?? new GraderKind([]);
         foreach (var name in recipe.TrainingGraders())
             _ = registered.Find(name);
         foreach (var stage in stages.Where(stage => LabelChoice.IsTried(recipe, stage)))
-            await registered.CheckForTraining(recipe.TeacherOf(stage)!.Judge, prompt);
+            await registered.Check(recipe.TeacherOf(stage)!.Judge, prompt);
     }
 }

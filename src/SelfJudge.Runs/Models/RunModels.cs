@@ -22,7 +22,8 @@ public static class RunModels
     {
         var id = IdOf(runId, stageName);
         ModelReference Model(string? path, string? on = null) => new(id, path, path is null ? ToSettings(recipe) : null, on,
-            recipe.Model.DialogueTemplate, recipe.Model.MaxLength, recipe.Model.MaxActiveSequences, Began(folder));
+            recipe.Model.DialogueTemplate, recipe.Model.MaxLength, recipe.Model.MaxActiveSequences, Began(folder))
+        { Thinking = recipe.Model.Thinking, Revision = recipe.Revision };
         if (stageName is null)
             return [Model(recipe.Model.Path)];
         var stage = recipe.Stages.Single(s => s.Name == stageName);

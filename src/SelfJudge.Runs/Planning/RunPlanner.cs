@@ -38,8 +38,9 @@ public sealed class RunPlanner(Recipe recipe, TrainingData? data, PlanTarget tar
     private const int TypicalSteps = 3;
 
     private readonly DecoderConfig _config = ConfigOf(recipe);
-    private readonly QuantizedSize? _quantized =
-        target.IsCpu && recipe.Model.Path is { } folder ? ModelFolder.FindQuantized(folder, ConfigOf(recipe)) : null;
+    private readonly QuantizedSize? _quantized = !target.IsCpu || recipe.Model.Path is not { } folder ? null
+        : WeightDtypes.KeepsHalves(target.Host.Dtype) ? WeightReader.KeptOf(folder, ConfigOf(recipe))
+        : ModelFolder.FindQuantized(folder, ConfigOf(recipe));
     private readonly List<string> _notes = [];
     private readonly List<MemoryItem> _earlier = []; // what earlier stages leave in memory
 
@@ -81,7 +82,9 @@ public sealed class RunPlanner(Recipe recipe, TrainingData? data, PlanTarget tar
             Model = recipe.Model.Path,
             Parameters = ModelMemory.Parameters(_config),
             Device = target.Device,
-            Dtype = _quantized is { } held ? $"quantized, {8.0 * held.Bytes / held.Parameters:0.#} bits a weight"
+            Dtype = _quantized is { } held
+                ? held.Bytes == 2 * held.Parameters ? "16 bits as stored"
+                    : $"quantized, {8.0 * held.Bytes / held.Parameters:0.#} bits a weight"
                 : WeightDtypes.NoteOn(target.Host.Dtype) is { } note ? $"bfloat16, {note}" : target.FrozenBytes == 2 ? "bfloat16"
                 : "float32",
             Workers = target.Workers,
@@ -202,9 +205,10 @@ public sealed class RunPlanner(Recipe recipe, TrainingData? data, PlanTarget tar
         var encoder = longest.Encoder;
         int Length(IReadOnlyList<Turn> turns) => encoder.EncodePrompt(turns, recipe.Sampling.MaxNewTokens).Length;
         var prompts = longest.Prompts();
+        var templates = recipe.TemplatesOf(stage).Select(JudgeTemplate.ByName);
         // A judge against a blank response sees one answer; a reward model sees no template, and not more than that.
         var answers = stage.Spec.IsRewarded || recipe.FormOf(stage) == JudgeForm.Pointwise ? 1 : 2;
-        var judged = prompts.SelectMany(p => recipe.TemplatesOf(stage).Select(JudgeTemplate.ByName).SelectMany(t =>
+        var judged = recipe.JudgeOf(stage).Kind is not null ? [] : prompts.SelectMany(p => templates.SelectMany(t =>
             Enumerable.Repeat(Math.Min(MaxLength, encoder.EncodeJudge(t, t.Context(p), "", "").Ids.Length
                 + answers * recipe.Sampling.MaxNewTokens), Readings(stage)))).ToList();
         return OnPrompts(stage, [.. prompts.Select(Length)],

@@ -124,8 +124,11 @@ public sealed record RunSpeeds(IReadOnlyDictionary<string, double> Steps, double
         {
             var places = Places(count, round);
             var comparisons = places.Select(i => new Comparison(_pairs[i].Prompt, _pairs[i].Chosen, _pairs[i].Rejected));
-            await HostJudge.Verdicts(host, model, [.. comparisons],
-                [.. recipe.TemplatesOf(stage).Select(JudgeTemplate.ByName)], null, cancellation);
+            if (recipe.JudgeOf(stage).Kind is null)
+                await HostJudge.Verdicts(host, model, [.. comparisons], [.. recipe.TemplatesOf(stage).Select(JudgeTemplate.ByName)], null,
+                    cancellation);
+            else
+                await host.LogProbsAsync(model, JudgeMetrics.Responses(_encoder, places.Select(i => _pairs[i])), cancellation);
             return places.Sum(i => SharedTokens(Encoded[i]));
         });
 

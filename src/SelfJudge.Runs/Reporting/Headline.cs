@@ -34,8 +34,8 @@ public sealed record Headline(string? Outcome, string? Judge, bool IsJudgeDoubtf
 
     private static string ScoreOf(RunResult result) =>
         result.EvaluationJudge?.Scores?.LastOrDefault(score => score.Policy == result.Stages[^1].Name) is not { } last ? ""
-            : $" The mean score of {last.Policy} is {last.Mean:G3}, against {last.BaselineMean:G3} (95 % of the difference: "
-                + $"{last.GainCi95[0]:G3} to {last.GainCi95[1]:G3}).";
+            : $" The mean score of {last.Policy} is {last.Mean:G3}, against {last.BaselineMean:G3} on {last.Prompts} prompts "
+                + $"(95 % of the difference: {last.GainCi95[0]:G3} to {last.GainCi95[1]:G3}).";
 
     private static string JudgeOf(JudgeCheckResult check)
     {

@@ -1,4 +1,5 @@
 using SelfJudge.Preferences.Evaluation;
+using SelfJudge.Preferences.Judging;
 using SelfJudge.Preferences.Methods;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Runs.Logs;
@@ -33,7 +34,7 @@ internal static class RunHealth
         // What is rewarded alone is compared with nothing of its own kind.
         if (!stage.Spec.IsRewarded)
         {
-            if (Ends("judge/swap_consistency") is { } consistency)
+            if (Ends("judge/swap_consistency") is { } consistency && Ends(GraderScores.Unscored) is null)
                 yield return Value("swap consistency of verdicts at the end", consistency.Last, $"at least {swapConsistency:0.###}", v =>
                     v >= swapConsistency);
             if (Ends("completions/identical_ratio") is { } identical)
@@ -45,7 +46,8 @@ internal static class RunHealth
                         v => v >= sign.Least);
             // Where samples are identical, or the judge's orders disagree and must agree, a step has nothing to learn from.
             if (rows.Count > 0 && stage.Kl != 0)
-                yield return Value("steps that had a pair to learn from, share", rows.Average(r => r.Values.ContainsKey("loss") ? 1.0 : 0),
+                yield return Value("steps that had a pair to learn from, share", rows.Average(r =>
+                    r.Values.ContainsKey("loss") && r.Values.GetValueOrDefault(GraderScores.Equal) < 1 ? 1.0 : 0),
                     $"at least {LeastLearned:0.###}", v => v >= LeastLearned);
         }
         if (Ends("rewards/margins") is { IsTrend: true } margin)

@@ -1,3 +1,4 @@
+using SelfJudge.Preferences.Judging;
 using SelfJudge.Preferences.Methods;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Runs.Logs;
@@ -9,11 +10,15 @@ internal sealed class StageWatch
 {
     public const string Score = "held_out/score";
 
+    private const int MostEqualSteps = 3;
+
     private readonly StageRecipe _stage;
     private readonly bool _watchesJudge;
     private readonly DriftWatch? _drift;
     private IReadOnlyList<MetricsRow> _recent = []; // the steps that the next judge alarm depends on
     private MetricsRow? _best;
+    private int _equalSteps;
+    private string? _equalScores;
 
     /// <param name="earlier">The steps that the stage has made already.</param>
     public StageWatch(Recipe recipe, StageRecipe stage, IEnumerable<MetricsRow> earlier)
@@ -48,7 +53,7 @@ internal sealed class StageWatch
     public int? KeptStep => Chosen ?? _drift?.SoundStep;
 
     /// <summary>What the user is told of an alarm; null if none was raised.</summary>
-    public string? Warning => Drift is not { } drift ? Alarm?.Describe(_stage)
+    public string? Warning => Drift is not { } drift ? Alarm?.Describe(_stage) ?? _equalScores
         : $"{_stage.Name}, step {drift.Step}: the samples drift ({drift}). The stage ends with the next step, and goes back to the model "
             + $"of step {SelectedStep}";
 
@@ -63,6 +68,12 @@ internal sealed class StageWatch
     {
         _drift?.Add(step);
         Distance?.Add(step);
+        _equalSteps = step.Values.GetValueOrDefault(GraderScores.Equal) == 1 ? _equalSteps + 1 : 0;
+        // Later in a stage, equal scores mean that the model has learned the task.
+        if (_equalSteps == step.StageStep && _equalSteps == Math.Min(MostEqualSteps, _stage.Steps))
+            _equalScores = $"{_stage.Name}, step {step.StageStep}: all samples of each prompt have had the same score or none, so nothing "
+                + "is learned. The task may be too hard or too easy, answers may be cut off by sampling.max_new_tokens, or the grader may "
+                + "read the wrong column. 'data inspect --grader' shows some answers with their scores";
         // A model that has drifted is not chosen, whatever else speaks for it.
         if (Drift is not null)
             return;

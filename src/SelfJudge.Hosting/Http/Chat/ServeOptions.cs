@@ -16,6 +16,9 @@ public sealed record ServedModel(string Name, string Model)
     /// <summary>The name or file of a dialogue template; null is the model's own.</summary>
     public string? Template { get; init; }
 
+    /// <summary>Whether the model thinks before it answers; null leaves that to its run or template.</summary>
+    public bool? Thinking { get; init; }
+
     /// <summary>The name or file of a judge template; null is the run's own, or hh-helpful for a model folder.</summary>
     public string? JudgeTemplate { get; init; }
 

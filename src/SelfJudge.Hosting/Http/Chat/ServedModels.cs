@@ -5,7 +5,6 @@ using SelfJudge.Answering;
 using SelfJudge.Answering.Models;
 using SelfJudge.Answering.Replies;
 using SelfJudge.Answering.Tools;
-using SelfJudge.Modeling.Checkpoints;
 using SelfJudge.Modeling.Tokenizers;
 
 namespace SelfJudge.Hosting;
@@ -92,10 +91,10 @@ internal sealed class ServedModels : IDisposable
 
     /// <param name="loaded">When the model was loaded. Some templates write that date.</param>
     public PromptEncoder EncoderOf(SubmittedModel model, DateTimeOffset loaded) =>
-        _encoders.GetOrAdd(model.Id, _ => ReadEncoder(model, loaded));
+        _encoders.GetOrAdd(model.Id, _ => model.Encoder(loaded)!);
 
     public ChatFormat FormatOf(SubmittedModel model) =>
-        _formats.GetOrAdd(model.Id, _ => new ChatFormat(model.Chain[0].Folder is null ? null : ReadEncoder(model).Dialogue));
+        _formats.GetOrAdd(model.Id, _ => new ChatFormat(model.Encoder()?.Dialogue));
 
     public BatchModel ForBatch(string name) => new(name, _models[name].Model, _models[name].Samples);
 
@@ -113,13 +112,10 @@ internal sealed class ServedModels : IDisposable
     private static SubmittedModel Resolve(ServedModel served)
     {
         var model = NamedModel.Resolve(served.Model, served.Template, served.JudgeTemplate, served.Adapter, null).Uncut()
-            .GradedBy(served.Graders);
+            .Thinking(served.Thinking).GradedBy(served.Graders);
         model = served.Judge.AppliedTo(model, isNeeded: served.Samples > 1);
         return served.UsesGenerationConfig ? GenerationConfig.AppliedTo(model) : model;
     }
-
-    private static PromptEncoder ReadEncoder(SubmittedModel model, DateTimeOffset now = default) =>
-        ModelFolder.ReadEncoder(model.Chain[0].Folder!, model.Chain[^1].DialogueTemplate, now: now);
 
     private CallMeter MeterOf(string name, TimeProvider time) => _meters.GetOrAdd(name, _ => new CallMeter(name, time));
 }

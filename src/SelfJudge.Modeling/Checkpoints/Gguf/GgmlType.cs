@@ -73,7 +73,8 @@ internal sealed record GgmlType(string Name, int BlockElements, int BlockBytes)
                     count = (int)Math.Min(target.Length, columns - start);
                     StoredTensor.Widen(Name, rowOf(row).Slice((int)start * BlockBytes, count * BlockBytes), target[..count]);
                 }
-            });
+            })
+            { Type = Name };
         var rows = new QuantizedRows(shape.Length == 1 ? 1 : (int)shape[0], columns, Bits, GroupSize, (row, codes, scales, offsets) =>
         {
             var bytes = rowOf(row);

@@ -18,6 +18,7 @@ internal sealed record RawTensor(SafeTensorsReader File, TensorEntry Entry)
 
     public StoredTensor AsFloats() => new(File.Path, Entry.Shape, ReadFloats)
     {
+        Type = Entry.DType,
         Problem = StoredTensor.SizeOf(Entry.DType) is null ? $"is of type {Entry.DType}; supported are F32, F16, BF16" : null,
     };
 }

@@ -10,8 +10,9 @@ namespace SelfJudge.Modeling.Decoders;
 /// </summary>
 internal static class LayerEmbeddings
 {
-    private const string Table = "model.embed_tokens_per_layer.weight", Projection = "model.per_layer_model_projection.weight",
-        Norm = "model.per_layer_projection_norm.weight";
+    public const string Table = "model.embed_tokens_per_layer.weight";
+
+    private const string Projection = "model.per_layer_model_projection.weight", Norm = "model.per_layer_projection_norm.weight";
 
     private static readonly float OfSum = MathF.Sqrt(0.5f);
 
@@ -31,7 +32,7 @@ internal static class LayerEmbeddings
         if (pass.Weights.Config.LayerEmbeddingSize is not (> 0 and var size))
             return null;
         using var scope = Ops.Scope();
-        var sum = pass.Embed(new WeightMatrix(pass.Weights[Table]));
+        var sum = pass.Embed(pass.Weights.Table(Table));
         Ops.ScaleInto(sum, MathF.Sqrt(size));
         Ops.AddInto(sum, pass.NormEach(Projected(pass, embedded), pass.NormWeight(Norm), pass.Eps));
         Ops.ScaleInto(sum, OfSum);

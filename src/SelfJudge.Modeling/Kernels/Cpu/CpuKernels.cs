@@ -60,7 +60,7 @@ public sealed unsafe partial class CpuKernels : IKernels
 
     public Tensor TimesBackward(Tensor dY, WeightMatrix matrix)
     {
-        if (matrix.Quantized is QuantizedWeights quantized)
+        if (matrix.Quantized is { } quantized)
             return quantized.Backward(dY);
         var dX = Ops.Empty(Ops.Cpu, ScalarType.Float32, dY.size(0), matrix.Weight.size(1));
         MatrixView left = MatrixView.Of(dY), weight = MatrixView.Of(matrix.Weight), result = MatrixView.Of(dX);

@@ -63,7 +63,8 @@ internal static unsafe class MatrixProduct
                     var next = p + 1 < end ? b.Panel(p + 1, k) : k + slab < b.Depth ? b.Panel(first, k + slab) : null;
                     var ahead = next == null ? default : Prefetcher.OfWords(next, PackedMatrix.PanelWords(slab, b.IsNarrow));
                     var (target, sum) = Targets(c, add, row, (p - first) * PackedMatrix.PanelColumns, isFirst: k == 0);
-                    new PanelProduct(b.Panel(p, k), b.IsNarrow, stretch, ahead).Multiply(left, target, scale, sum);
+                    var panel = b.IsFloat16 ? b.Widened(p, k, left.Columns) : b.Panel(p, k);
+                    new PanelProduct(panel, b.IsNarrow && !b.IsFloat16, stretch, ahead).Multiply(left, target, scale, sum);
                 }
             }
     }
@@ -198,7 +199,7 @@ internal static unsafe class MatrixProduct
 
     // The length of the stretches that are summed by themselves, which decides the bits, and the depth of a panel, which does not.
     // Two stretches share a panel, so that the result is written once and the matrix is read from beginning to end.
-    private static (int Length, int Slab) Stretches(int depth)
+    internal static (int Length, int Slab) Stretches(int depth)
     {
         var count = (depth + MaxStretch - 1) / MaxStretch;
         var length = count <= 1 ? depth : Simd.RoundUp((depth + count - 1) / count, RegisterTile.Strip);

@@ -24,6 +24,12 @@ internal readonly unsafe struct MatrixView
     {
     }
 
+    /// <summary>Contiguous rows of 16 bits.</summary>
+    public MatrixView(ushort* start, int rows, int columns)
+        : this(start, rows, columns, columns, 1, isNarrow: true)
+    {
+    }
+
     public int Rows { get; }
     public int Columns { get; }
     public long RowStride { get; }

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using System.Runtime.Intrinsics;
 using SelfJudge.Modeling.Native;
@@ -18,6 +19,10 @@ internal sealed unsafe class PackedMatrix : IPreparedMatrix
 
     private uint* _memory;
 
+    /// <summary>Room for a matrix of 16 bits, whose panels the caller packs.</summary>
+    public PackedMatrix(int depth, int columns, bool isFloat16)
+        : this(new MatrixView(null, depth, columns), isNarrow: true) => IsFloat16 = isFloat16;
+
     private PackedMatrix(MatrixView matrix, bool isNarrow)
     {
         (Depth, Columns, IsNarrow, IsOfFloat32) = (matrix.Rows, matrix.Columns, isNarrow, !matrix.IsNarrow);
@@ -33,6 +38,9 @@ internal sealed unsafe class PackedMatrix : IPreparedMatrix
 
     /// <summary>Whether the matrix itself is float32, whatever its copy is.</summary>
     public bool IsOfFloat32 { get; }
+
+    /// <summary>Whether its 16 bits are float16. Products cannot read those, and take <see cref="Widened"/>.</summary>
+    public bool IsFloat16 { get; }
 
     public int Panels => PanelsOf(Columns);
     public long Bytes => BytesOf(Depth, Columns, IsNarrow);
@@ -70,6 +78,22 @@ internal sealed unsafe class PackedMatrix : IPreparedMatrix
     /// <summary>A panel from an element of depth on, an even one.</summary>
     public uint* Panel(int index, int depth) => _memory + index * PanelWords(Depth, IsNarrow) + PanelWords(depth, IsNarrow);
 
+    /// <summary>Some depth of a panel of float16, as a panel of float32 in this thread's scratch memory.</summary>
+    public uint* Widened(int index, int depth, int length)
+    {
+        var size = PanelWords(length, isNarrow: false);
+        var panel = (uint*)Scratch.Open(size).Take(size);
+        for (uint* words = Panel(index, depth), row = panel; row < panel + size; row += 2 * PanelColumns)
+            for (var j = 0; j < PanelColumns; j += Simd.Width, words += Simd.Width)
+            {
+                Simd.Prefetch(words + RowsAhead * PanelColumns);
+                OfFloat16(Vector256.Load(words) << 16).Store(row + j);
+                OfFloat16(Vector256.Load(words)).Store(row + PanelColumns + j);
+            }
+
+        return panel;
+    }
+
     public void Dispose()
     {
         Free();
@@ -86,6 +110,14 @@ internal sealed unsafe class PackedMatrix : IPreparedMatrix
             PackAlong(matrix, panel, prefetches);
         else
             PackAcross(matrix, panel, prefetches);
+    }
+
+    // The finite float16 in the upper half of each word. With its exponent rebased, a subnormal one comes out as v, and is 2v − 2⁻¹⁴.
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static Vector256<uint> OfFloat16(Vector256<uint> words)
+    {
+        var v = ((words >>> 3 & Vector256.Create(0x0FFF_E000u)) + Vector256.Create(112u << 23)).AsSingle();
+        return Vector256.MinNative(v, v + v - Vector256.Create(1f / (1 << 14))).AsUInt32() | words & Vector256.Create(0x8000_0000u);
     }
 
     private static MatrixView PanelOf(MatrixView matrix, int index) =>

@@ -9,12 +9,14 @@ internal readonly record struct WeightProduct(MatrixView X, WeightMatrix Matrix,
 
     private QuantizedWeights? Quantized => (Matrix.Quantized ?? (InEightBits ? Matrix.EightBits : null)) as QuantizedWeights;
 
+    private PackedMatrix? Packed => (Matrix.Quantized as PackedWeights)?.Matrix ?? Matrix.Prepared as PackedMatrix;
+
     /// <summary>How many matrices of panels W consists of; 0 where it is neither packed nor quantized.</summary>
-    public int Parts => Quantized is { } quantized ? quantized.Parts.Count : Matrix.Prepared is PackedMatrix ? 1 : 0;
+    public int Parts => Quantized is { } quantized ? quantized.Parts.Count : Packed is null ? 0 : 1;
 
     /// <summary>The columns of Y that one of the parts gives.</summary>
     public int ColumnsOf(int part) =>
-        Quantized is { } quantized ? quantized.Parts[part].Outputs : ((PackedMatrix)Matrix.Prepared!).Columns;
+        Quantized is { } quantized ? quantized.Parts[part].Outputs : Packed!.Columns;
 
     /// <summary>Computes it, together with the other workers if this thread is in a <see cref="ProductTeam"/>.</summary>
     /// <exception cref="ArgumentException">The shapes do not fit together.</exception>
@@ -29,7 +31,7 @@ internal readonly record struct WeightProduct(MatrixView X, WeightMatrix Matrix,
                 MatrixProduct.Multiply(X, weight, Y, 1f, Add);
             return;
         }
-        var inputs = Quantized is { } quantized ? quantized.Parts[0].Inputs : ((PackedMatrix)Matrix.Prepared!).Depth;
+        var inputs = Quantized is { } quantized ? quantized.Parts[0].Inputs : Packed!.Depth;
         MatrixProduct.Check(X, inputs, (int)Matrix.Outputs, Y, Add);
         if (ProductTeam.TryCompute(this))
             return;
@@ -50,7 +52,7 @@ internal readonly record struct WeightProduct(MatrixView X, WeightMatrix Matrix,
         else if (Rounds && Matrix.Prepared is PackedMatrix { IsOfFloat32: false } narrow)
             RoundedProduct.Multiply(X, narrow, Y, Add, panels);
         else
-            MatrixProduct.Multiply(X, (PackedMatrix)Matrix.Prepared!, Y, 1f, Add, panels);
+            MatrixProduct.Multiply(X, Packed!, Y, 1f, Add, panels);
     }
 
     /// <summary>The same for some rows of X and a block of Y.</summary>

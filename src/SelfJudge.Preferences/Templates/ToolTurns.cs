@@ -1,8 +1,11 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using SelfJudge.Preferences.Templates;
 
-namespace SelfJudge.Answering.Tools;
+namespace SelfJudge.Preferences.Templates;
+
+/// <summary>A model's call of a tool.</summary>
+/// <param name="Arguments">A JSON object.</param>
+internal sealed record ToolCall(string Name, string Arguments);
 
 /// <summary>
 /// Turns that call tools or bring their results, as transformers gives them to a chat template. Their content is for a pairwise judge,
@@ -34,14 +37,26 @@ internal static class ToolTurns
         return new Turn(Role.Assistant, said) { ToolJson = message.ToJsonString() };
     }
 
-    public static Turn Result(string callId, string text) => new(Role.User, text)
+    /// <param name="tool">Its name, which some templates write.</param>
+    public static Turn Result(string callId, string text, string? tool = null)
     {
-        ToolJson = new JsonObject { ["role"] = "tool", ["tool_call_id"] = callId, ["content"] = text }.ToJsonString(),
-    };
+        var message = new JsonObject { ["role"] = "tool", ["tool_call_id"] = callId, ["content"] = text };
+        if (tool is not null)
+            message["name"] = tool;
+        return new Turn(Role.User, text) { ToolJson = message.ToJsonString() };
+    }
+
+    /// <summary>Whether a turn of training data calls, answers or offers tools.</summary>
+    public static bool Concerns(Turn turn) => (turn.ToolJson ?? turn.VariablesJson) is not null;
 
     public static bool IsOfTool(Turn turn) => turn.ToolJson is not null;
 
     /// <summary>A dialogue whose template is given further variables.</summary>
-    public static List<Turn> With(IReadOnlyList<Turn> turns, JsonObject variables) =>
-        variables.Count == 0 ? [.. turns] : [turns[0] with { VariablesJson = variables.ToJsonString() }, .. turns.Skip(1)];
+    public static List<Turn> With(IReadOnlyList<Turn> turns, JsonObject variables)
+    {
+        var all = JsonNode.Parse(turns[0].VariablesJson ?? "{}")!.AsObject();
+        foreach (var (name, value) in variables)
+            all[name] = value?.DeepClone();
+        return all.Count == 0 ? [.. turns] : [turns[0] with { VariablesJson = all.ToJsonString() }, .. turns.Skip(1)];
+    }
 }

@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
 using SelfJudge.Preferences.Recipes;
 
-namespace SelfJudge.Answering.Graders;
+namespace SelfJudge.Runs.Graders;
 
 /// <summary>Finds the code of a grader, so that an edited grader is not taken for the old one.</summary>
 internal static partial class GraderSources
