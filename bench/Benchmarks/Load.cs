@@ -4,6 +4,7 @@ using SelfJudge.Modeling.Checkpoints;
 using SelfJudge.Modeling.Decoders;
 using SelfJudge.Modeling.Hosting;
 using SelfJudge.Modeling.Planning;
+using SelfJudge.Modeling.Sampling;
 using SelfJudge.Preferences.Randomness;
 using SelfJudge.Preferences.Sampling;
 

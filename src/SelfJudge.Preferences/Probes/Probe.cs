@@ -35,6 +35,9 @@ internal sealed record Probe
     // In spreads. An echo looks relevant and a loop is likely, so no head can be relied on to reject them.
     private const double DegeneratePenalty = 12;
 
+    // Different words of an answer that its prompt lacks. More earn nothing, so length as such does not win.
+    private const int EnoughWords = 24;
+
     private static readonly JsonSerializerOptions Json = new()
     {
         PropertyNamingPolicy = JsonNamingPolicy.SnakeCaseLower,
@@ -86,9 +89,13 @@ internal sealed record Probe
         if (RelevanceWeight > 0 && IsDegenerate(prompt, answer))
             unlabelled = Math.Min(0, unlabelled) - DegeneratePenalty;
         var score = Preference is { } learned ? learned.Head.Score(states) + Math.Max(LeastSpread, learned.Spread) * unlabelled
-            : unlabelled;
+            : unlabelled - RelevanceWeight * LackOfContent(prompt, answer);
         return new Grade([score]) { Relevance = relevance };
     }
+
+    // In spreads. Relevance is a mean over tokens, so a short restatement of the question has the most. Labels may ask for brevity.
+    private static double LackOfContent(string prompt, string answer) =>
+        4 * Math.Log((1.0 + EnoughWords) / (1 + Degeneration.Words(answer).Except(Degeneration.Words(prompt)).Take(EnoughWords).Count()));
 
     private static bool IsDegenerate(string prompt, string answer) => string.IsNullOrWhiteSpace(answer) || Degeneration.Loops(answer)
         || Degeneration.Echoes(prompt, answer) || Degeneration.Words(answer).SequenceEqual(Degeneration.Words(prompt));
