@@ -34,6 +34,8 @@ internal sealed class ServeCommand
         Description = "The IP address and port. Port 0 picks a free one. An address that other machines can reach needs --api-key-env.",
         DefaultValueFactory = _ => "127.0.0.1:8000",
     };
+    private readonly Option<string?> _host = new("--host") { Description = "The IP address alone, in place of --listen." };
+    private readonly Option<ushort?> _port = new("--port") { Description = "The port alone, in place of --listen." };
     private readonly Option<string?> _key =
         new("--api-key-env") { Description = "The environment variable that holds the key for clients." };
     private readonly Option<string[]> _origins = new("--allow-origin")
@@ -59,8 +61,7 @@ internal sealed class ServeCommand
         var command = new Command("serve", "Answer over HTTP in OpenAI's protocol, with single samples or tournaments.")
         {
             own._model, own._name, own._adapters, own._samples, own._listen, own._key, own._origins, own._template, own._judgeTemplate,
-            ThinkingOption.Create(),
-            own._graders.Option, own._keep, own._config,
+            own._host, own._port, ThinkingOption.Create(), own._graders.Option, own._keep, own._config,
         };
         own._probe.AddTo(command);
         own._limits.AddTo(command);
@@ -77,7 +78,11 @@ internal sealed class ServeCommand
         var cluster = _cluster.Resolve(parse);
         var graders = _graders.ResolveForRequests(parse, cluster);
         var device = GraderOption.Register(_device.Resolve(parse, cluster), graders);
-        using var models = new ServedModels(Served(parse, graders));
+        using var models = new ServedModels(Served(parse, graders) with
+        {
+            WarningOfLoss = cluster is not null ? null : "this server loses its files and batches when it stops: to keep them, run "
+                + "'selfjudge cluster up', and serve with --cluster local",
+        });
         await using var session = await Session.Open(cluster, device with { GathersBatches = false },
             parse.GetValue(CommandLineProgram.Verbose));
         // A grader that cannot work is to be heard of now, and not by the first client.
@@ -138,6 +143,9 @@ internal sealed class ServeCommand
     private (IPEndPoint Listen, string? Key) Access(ParseResult parse)
     {
         var (text, variable) = (parse.GetRequiredValue(_listen), parse.GetValue(_key));
+        if ((parse.GetValue(_host), parse.GetValue(_port)) is not (null, null) and var (host, port))
+            text = parse.GetResult(_listen) is { Implicit: false } ? throw new UserError("give either --listen, or --host and --port")
+                : $"{(host?.Contains(':') == true ? $"[{host.Trim('[', ']')}]" : host ?? "127.0.0.1")}:{port ?? 8000}";
         if (!IPEndPoint.TryParse(text.Replace("localhost:", "127.0.0.1:", StringComparison.Ordinal), out var listen)
             || !text.EndsWith($":{listen.Port}", StringComparison.Ordinal))
             throw new UserError($"--listen {text}: write an IP address and a port, such as 127.0.0.1:8000");

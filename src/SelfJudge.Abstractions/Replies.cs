@@ -39,6 +39,10 @@ public sealed record ReplyRequest(
     /// <summary>Special tokens that are written out, because they mark thoughts or calls of tools. All others have no text.</summary>
     [Id(10)]
     public IReadOnlyList<string> Spelled { get; init; } = [];
+
+    /// <summary>Only requests with the same salt find each other's tokens in the prefix cache.</summary>
+    [Id(11)]
+    internal string? CacheSalt { get; init; }
 }
 
 /// <summary>A dialogue, a text or token ids.</summary>
@@ -83,6 +87,10 @@ public sealed record ReplyEnd([property: Id(0)] FinishReason Finish, [property: 
     /// <summary>As <see cref="Completion.Answer"/>.</summary>
     [Id(4)]
     public string? Answer { get; init; }
+
+    /// <summary>How many of the sampled tokens are thoughts or their marks.</summary>
+    [Id(5)]
+    internal int ThoughtTokens { get; init; }
 }
 
 /// <summary>A token of a reply.</summary>

@@ -39,6 +39,16 @@ public sealed record ReplySteering
     [Id(8)]
     public string JsonClosing { get; init; } = "";
 
+    /// <summary>The calls of tools that the reply may make, as the JSON of a <see cref="Preferences.Tools.CallGrammar"/>.</summary>
+    [Id(9)]
+    internal string? Calls { get; init; }
+
+    [Id(10)]
+    internal bool DemandsCall { get; init; }
+
+    /// <summary>Whether a grammar holds from the first token, which leaves no room for thoughts.</summary>
+    internal bool IsBound => DemandsCall || JsonSchema is not null;
+
     /// <summary>Itself, or null if it changes nothing, so that the faster usual draw is taken.</summary>
     /// <exception cref="ArgumentException">A value is out of range.</exception>
     public ReplySteering? Checked() => SettingKeys.FindProblem(this) is { } problem ? throw new ArgumentException(problem)

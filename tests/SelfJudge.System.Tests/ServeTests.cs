@@ -91,6 +91,18 @@ public sealed class ServeTests : IDisposable
     }
 
     [Fact(Explicit = true)]
+    public async Task The_python_client_finds_its_types_in_every_answer()
+    {
+        Assert.SkipUnless((await ConsoleProcess.Run("sh", _folder.Path, ["-c", "command -v micromamba"])).ExitCode == 0,
+            "micromamba is not installed");
+        await using var server = ConsoleProcess.Start(Programs.DotNet, _folder.Path, ["exec", Programs.Client, "serve", "--model",
+            TestData.Path("llama"), "--template", TestData.Path("tool-list.jinja"), "--host", "localhost", "--port", "0"]);
+        await Run("micromamba", "create", "-qy", "--no-pyc", "-p", _folder["python"], "-c", "conda-forge", "openai=2.29");
+        await Run(_folder["python/bin/python"], Path.Combine(TestData.RepositoryRoot(), "tests/SelfJudge.System.Tests/Clients/typed.py"),
+            await AddressOf(server));
+    }
+
+    [Fact(Explicit = true)]
     public async Task A_silo_serves_with_the_hosts_that_join_and_no_request_is_lost_when_one_dies()
     {
         await using var redis = await Redis.Start(_folder);

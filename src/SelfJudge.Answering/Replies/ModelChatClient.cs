@@ -1,7 +1,12 @@
 using System.Runtime.CompilerServices;
+using System.Text.Json;
+using System.Text.Json.Nodes;
 using Microsoft.Extensions.AI;
 using SelfJudge.Abstractions;
+using SelfJudge.Answering.Tools;
 using SelfJudge.Preferences.Sampling;
+using SelfJudge.Preferences.Templates;
+using SelfJudge.Preferences.Tools;
 
 namespace SelfJudge.Answering.Replies;
 
@@ -17,25 +22,24 @@ internal sealed class ModelChatClient(Func<Task<ModelClient>> open, string name,
     public async IAsyncEnumerable<ChatResponseUpdate> GetStreamingResponseAsync(IEnumerable<ChatMessage> messages,
         ChatOptions? options = null, [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
-        Check(options ??= new ChatOptions());
-        if (options.Instructions is { } instructions)
-            messages = messages.Prepend(new ChatMessage(ChatRole.System, instructions));
-        var prompt = ChatTurns.PromptOf(ChatTurns.Of(messages));
+        options ??= new ChatOptions();
+        var turns = ChatTurns.Of(options.Instructions is { } given ? messages.Prepend(new ChatMessage(ChatRole.System, given)) : messages);
         var id = $"{Guid.NewGuid():N}";
         var model = await open().WaitAsync(cancellationToken);
-        var request = RequestOf(model, prompt, options);
+        JsonObject variables = options.Reasoning?.Effort == ReasoningEffort.None ? new() { [JinjaTemplate.Switch] = false } : [];
+        var setup = new ChatSetup(turns, model.Format, ToolsOf(options), variables, options.ResponseFormat is ChatResponseFormatJson);
+        var request = setup.Prepare(RequestOf(model, setup.Prompt, options));
         var best = request.Seeds.Count == 1 ? null : await model.Best(request, cancellationToken);
-        await foreach (var piece in best is null ? model.Stream(request, cancellationToken)
-            : new[] { best.Champion }.ToAsyncEnumerable())
+        var parser = setup.NewParser();
+        await foreach (var piece in best is null ? model.Stream(request, cancellationToken) : new[] { best.Champion }.ToAsyncEnumerable())
         {
-            var update = new ChatResponseUpdate(ChatRole.Assistant, piece.Text) { ResponseId = id, MessageId = id, ModelId = name };
+            var parts = parser.Feed(piece.Text, piece.End is not null);
+            var update = new ChatResponseUpdate(ChatRole.Assistant, ContentsOf(parts)) { ResponseId = id, MessageId = id, ModelId = name };
             if (piece.End is { } end)
             {
-                var input = end.Ids.Prompt.Length;
-                var output = (best?.Samples ?? [piece]).Sum(s => s.End!.Ids.Response.Length);
-                update.FinishReason = end.Finish == FinishReason.Stop ? ChatFinishReason.Stop : ChatFinishReason.Length;
-                update.Contents.Add(new UsageContent(
-                    new UsageDetails { InputTokenCount = input, OutputTokenCount = output, TotalTokenCount = input + output }));
+                update.FinishReason = end.Finish != FinishReason.Stop ? ChatFinishReason.Length
+                    : parts.Calls.Count > 0 ? ChatFinishReason.ToolCalls : ChatFinishReason.Stop;
+                update.Contents.Add(UsageOf([.. (best?.Samples ?? [piece]).Select(sample => sample.End!)]));
             }
             yield return update;
         }
@@ -55,11 +59,37 @@ internal sealed class ModelChatClient(Func<Task<ModelClient>> open, string name,
         // The model belongs to whoever opened it.
     }
 
-    private static void Check(ChatOptions options)
+    private static List<AIContent> ContentsOf(ReplyParts parts) =>
+    [
+        .. parts.Thoughts is "" ? [] : new[] { new TextReasoningContent(parts.Thoughts) },
+        .. parts.Text is "" ? [] : new[] { new TextContent(parts.Text) },
+        .. parts.Calls.Select(call => new FunctionCallContent(ChatSetup.NewCallId(), call.Name,
+            JsonSerializer.Deserialize<Dictionary<string, object?>>(call.Arguments))),
+    ];
+
+    private static UsageContent UsageOf(List<ReplyEnd> samples) => new(new UsageDetails
     {
-        if (options.Tools is { Count: > 0 })
-            throw new NotSupportedException("tools are not supported: leave them out of the ChatOptions");
+        InputTokenCount = samples[0].Ids.Prompt.Length,
+        CachedInputTokenCount = samples.Min(sample => sample.CachedTokens),
+        OutputTokenCount = samples.Sum(sample => sample.Ids.Response.Length),
+        ReasoningTokenCount = samples.Sum(sample => sample.ThoughtTokens),
+        TotalTokenCount = samples[0].Ids.Prompt.Length + samples.Sum(sample => sample.Ids.Response.Length),
+    });
+
+    private static ToolChoice ToolsOf(ChatOptions options)
+    {
+        var offered = (options.ToolMode is NoneChatToolMode ? [] : options.Tools ?? []).Select(tool => tool is AIFunctionDeclaration own
+            ? new ToolDefinition(own.Name, own.Description, JsonNode.Parse(SchemaText(own.JsonSchema)) as JsonObject)
+            : throw new NotSupportedException($"the tool {tool.Name} is no function: make tools with AIFunctionFactory")).ToList();
+        var mode = options.ToolMode as RequiredChatToolMode;
+        var demanded = offered.FindAll(tool => mode is not null && tool.Name == (mode.RequiredFunctionName ?? tool.Name));
+        return mode is not null && demanded.Count == 0 ? throw new ArgumentException("ToolMode requires a function that Tools lacks")
+            : new ToolChoice(offered, demanded, options.AllowMultipleToolCalls != false);
     }
+
+    // .NET describes TimeOnly by the format time, and cannot read the zone which that format has.
+    private static string SchemaText(JsonElement schema) =>
+        JsonSerializer.Serialize(schema).Replace("\"format\":\"time\"", "\"format\":\"partial-time\"", StringComparison.Ordinal);
 
     private ReplyRequest RequestOf(ModelClient model, ReplyPrompt prompt, ChatOptions options)
     {
@@ -78,7 +108,7 @@ internal sealed class ModelChatClient(Func<Task<ModelClient>> open, string name,
             FrequencyPenalty = options.FrequencyPenalty ?? 0,
             PresencePenalty = options.PresencePenalty ?? 0,
             JsonSchema = options.ResponseFormat is ChatResponseFormatJson json
-                ? json.Schema?.GetRawText() ?? """{"type": "object"}""" : null,
+                ? SchemaText(json.Schema ?? JsonElement.Parse("""{"type": "object"}""")) : null,
         };
         return request with { Stop = [.. options.StopSequences?.Where(stop => stop.Length > 0) ?? []], Steering = steering.Checked() };
     }

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 using SelfJudge.Abstractions;
 using SelfJudge.Answering.Models;
+using SelfJudge.Answering.Tools;
 using SelfJudge.Grains.Judging;
 using SelfJudge.Grains.Prompts;
 using SelfJudge.Preferences.Feedback;
@@ -37,6 +38,8 @@ internal sealed class ModelClient(IGrainFactory grains, SubmittedModel model, bo
     private int _asked = -1;
 
     public SubmittedModel Model => model;
+
+    public ChatFormat Format => field ??= new ChatFormat(model.Encoder()?.Dialogue);
 
     private PriorRequest? Prior => PriorRequest.Of(model.Prior, model.Reference is [.., var reference] ? reference.Id : null);
 
@@ -90,6 +93,8 @@ internal sealed class ModelClient(IGrainFactory grains, SubmittedModel model, bo
     /// <summary>Draws the request's samples, and has the model choose among them.</summary>
     public async Task<BestOfN> Best(ReplyRequest request, CancellationToken cancellation)
     {
+        if (request is { CacheSalt: not null, Seeds.Count: > 1 })
+            throw new ArgumentException("cache_salt: a judge shares its cache among all requests: ask for one sample, or leave this out");
         var distinct = request.Sampling.Temperature == 0 ? request with { Seeds = [request.Seeds[0]] } : request;
         return await Choose(request, await Reply(distinct, cancellation), null, cancellation);
     }

@@ -1,4 +1,5 @@
 using SelfJudge.Preferences.Templates;
+using SelfJudge.Preferences.Tools;
 
 namespace SelfJudge.Answering.Tools;
 
@@ -18,7 +19,7 @@ internal enum Thinking
 }
 
 /// <summary>The tools that a reply may call.</summary>
-internal sealed record ToolOffer(ToolFormat Format, IReadOnlySet<string> Names, int MostCalls);
+internal sealed record ToolOffer(ToolFormat Format, IReadOnlyList<ToolDefinition> Tools, int MostCalls);
 
 /// <summary>
 /// Takes one reply apart into thoughts, text and calls of tools as it comes. The result does not depend on where its pieces were cut. Calls
@@ -44,7 +45,7 @@ internal sealed class ReplyParser(Thinking thinking, ToolOffer? tools, ThoughtMa
         var text = _part == Part.Text ? Text(isLast) : "";
         if (_part != Part.Calls || !isLast)
             return new ReplyParts(thoughts, text, []);
-        var (calls, rest) = tools!.Format.Parse(_held, tools.Names);
+        var (calls, rest) = tools!.Format.Parse(_held, tools.Tools);
         return new ReplyParts(thoughts, text + (calls.Count > 0 && rest.Length > 0 && _hasText ? "\n" : "") + rest,
             [.. calls.Take(tools.MostCalls)]);
     }

@@ -4,6 +4,7 @@ using Orleans.Concurrency;
 using Orleans.Placement;
 using SelfJudge.Abstractions;
 using SelfJudge.Grains.Placement;
+using SelfJudge.Modeling.Decoders;
 using SelfJudge.Modeling.Hosting;
 using SelfJudge.Modeling.Learning;
 using SelfJudge.Modeling.Sampling;
@@ -30,7 +31,7 @@ public sealed class PolicyReplicaGrain(IModelHost host) : Grain, IPolicyReplicaG
     public Task<SampleResponse> Sample(SampleRequest request, CancellationToken cancellation) => Task.Run(async () =>
     {
         var encoder = host.EncoderOf(request.Model);
-        var answers = request.Steering?.JsonSchema is null ? SampledAnswers.Of(encoder, request.Turns) : null;
+        var answers = request.Steering?.IsBound != true ? SampledAnswers.Of(encoder, request.Turns) : null;
         if (request.Steering is not null || request.Stop is [_, ..])
             return await SampleAsReplies(request, answers, encoder.Tokenizer.Fingerprint, cancellation);
         var prompt = encoder.EncodePrompt(request.Turns, request.Sampling.MaxNewTokens);
@@ -119,10 +120,11 @@ public sealed class PolicyReplicaGrain(IModelHost host) : Grain, IPolicyReplicaG
                 : request with { Prompt = request.Prompt with { Turns = ToolTurns.With(turns, new() { [JinjaTemplate.Switch] = false }) } };
         var writer = new ReplyWriter(request, host.EncoderOf(request.Model), write);
         var steered = request.Steering is null ? null
-            : new SteeredDraws(request, writer.Prompt, host.EncoderOf(request.Model).Tokenizer, host.DescriptionOf(request.Model).Config);
+            : new SteeredDraws(request, writer, host.EncoderOf(request.Model).Tokenizer, host.DescriptionOf(request.Model).Config);
         var prompt = Asked(writer.Prompt, request.Seeds, request.Sampling) with
         {
             Watcher = writer,
+            Salt = PrefixCache.SaltOf(request.CacheSalt),
             Chooser = steered is null ? null : steered.NewChooser,
         };
         return HostCalls.WithBackOff(host.Time, () => host.SampleAsync(request.Model, prompt, null, cancellation), cancellation);

@@ -28,7 +28,7 @@ internal sealed class ReplyWriter : SampleWatcher
         var (turns, text, ids) = request.Prompt;
         Prompt = ids ?? (turns is null ? encoder.Encode([new(text, IsControl: true)], begin: true)
             : encoder.EncodeBegun(request.CutsPrompt ? encoder.Ending(turns) : turns, text));
-        if (turns is not null && text.Length == 0 && request.Steering?.JsonSchema is null)
+        if (turns is not null && text.Length == 0 && request.Steering?.IsBound != true)
             _answers = SampledAnswers.Of(encoder, turns);
         if (request.CutsPrompt)
             Prompt = encoder.Fit(Prompt, request.Sampling.MaxNewTokens);
@@ -44,6 +44,9 @@ internal sealed class ReplyWriter : SampleWatcher
     }
 
     public int[] Prompt { get; }
+
+    /// <summary>What a reply has said after its thoughts.</summary>
+    public string AnswerOf(string reply) => _answers?.Split(reply)?.Answer ?? reply;
 
     public override void Read(IReadOnlyList<ScoredToken> prompt) => _scoredPrompt = prompt;
 
@@ -67,6 +70,7 @@ internal sealed class ReplyWriter : SampleWatcher
     {
         CachedTokens = CachedTokens,
         Answer = _answers?.AnswerOf(draft.Ids),
+        ThoughtTokens = _answers?.ThoughtTokens(draft.Ids) ?? 0,
     };
 
     private Draft Begin(int sample)

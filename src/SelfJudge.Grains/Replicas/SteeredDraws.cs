@@ -6,6 +6,7 @@ using SelfJudge.Modeling.Tokenizers;
 using SelfJudge.Preferences.Grammars;
 using SelfJudge.Preferences.Randomness;
 using SelfJudge.Preferences.Sampling;
+using SelfJudge.Preferences.Tools;
 
 namespace SelfJudge.Grains.Replicas;
 
@@ -18,20 +19,28 @@ internal sealed class SteeredDraws
     private readonly SpelledTokens _spelled;
     private readonly HashSet<int> _ends, _prompt;
     private readonly GrammarState? _start;
+    private readonly Func<CallWatch>? _newWatch;
     private readonly float[] _logits;
 
     /// <exception cref="ArgumentException">A biased token or the schema is wrong, or the begun answer does not fit the schema.</exception>
-    public SteeredDraws(ReplyRequest request, int[] prompt, TextTokenizer tokenizer, DecoderConfig config)
+    public SteeredDraws(ReplyRequest request, ReplyWriter writer, TextTokenizer tokenizer, DecoderConfig config)
     {
         _steering = request.Steering!;
         _options = request.Sampling;
         _spelled = new SpelledTokens(request, tokenizer);
         _ends = [.. config.EosTokenIds.Where(id => (uint)id < config.VocabSize)];
-        _prompt = [.. prompt.Where(id => (uint)id < config.VocabSize)];
+        _prompt = [.. writer.Prompt.Where(id => (uint)id < config.VocabSize)];
         _logits = new float[config.VocabSize];
         if (_steering.LogitBias?.Keys.Any(id => (uint)id >= config.VocabSize) == true)
             throw new ArgumentException($"logit_bias: the model's token ids are 0 to {config.VocabSize - 1}");
-        if (_steering.JsonSchema is { } schema)
+        if (_steering.Calls is { } json)
+        {
+            var calls = CallGrammar.Parse(json);
+            var start = calls.Start(_steering.DemandsCall, _steering.JsonSchema);
+            _start = _steering.IsBound ? start : null;
+            _newWatch = _steering.IsBound ? null : () => new CallWatch(calls.Format, start, writer.AnswerOf);
+        }
+        else if (_steering.JsonSchema is { } schema)
             _start = JsonGrammar.Start(schema, _steering.JsonOpening, _steering.JsonClosing)
                 .After(Encoding.UTF8.GetBytes(request.Prompt.Turns is null ? "" : request.Prompt.Text))
                 ?? throw new ArgumentException("the answer that the messages begin does not fit the format");
@@ -72,6 +81,7 @@ internal sealed class SteeredDraws
     private sealed class Chooser(SteeredDraws draws) : ITokenChooser
     {
         private readonly Dictionary<int, int> _counts = [];
+        private readonly CallWatch? _watch = draws._newWatch?.Invoke();
         private GrammarState? _state = draws._start;
 
         public int? Choose(ReadOnlySpan<float> logits, double uniform)
@@ -91,7 +101,7 @@ internal sealed class SteeredDraws
             if (token is { } chosen)
             {
                 _counts[chosen] = _counts.GetValueOrDefault(chosen) + 1;
-                _state = _state?.After(draws._spelled.BytesOf(chosen));
+                _state = _watch is null ? _state?.After(draws._spelled.BytesOf(chosen)) : _watch.After(draws._spelled.BytesOf(chosen));
             }
             return token;
         }

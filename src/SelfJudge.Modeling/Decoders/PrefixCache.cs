@@ -1,3 +1,5 @@
+using System.Security.Cryptography;
+using System.Text;
 using SelfJudge.Modeling.Tensors;
 using static TorchSharp.torch;
 
@@ -65,33 +67,38 @@ public sealed class PrefixCache : IDisposable
             layer.Dispose();
     }
 
+    /// <summary>A salt as four ids that no token has. They take places as tokens do, so salts cannot fill the memory.</summary>
+    internal static int[] SaltOf(string? salt) => salt is null ? []
+        : [.. SHA256.HashData(Encoding.UTF8.GetBytes(salt)).Chunk(8).Select(part => BitConverter.ToInt32(part) | int.MinValue)];
+
     /// <summary>The same for one of several models that share the cache.</summary>
     internal CachedPrefix[] Place(DecoderModel model, IReadOnlyList<ReadOnlyMemory<int>> sequences, PrefixOrder order) =>
         Place(StartOf(model), sequences, order);
 
     /// <summary>Appends to a slot, which has a beginning of some tokens, as many more as are held. Any thread may call it.</summary>
-    internal void Recall(DecoderModel model, ReadOnlySpan<int> tokens, KvCache cache, int slot)
+    internal void Recall(DecoderModel model, ReadOnlySpan<int> tokens, KvCache cache, int slot, ReadOnlySpan<int> salt = default)
     {
         lock (_lock)
         {
-            var places = Find(StartOf(model), tokens);
-            if (cache.Length(slot) is var known && places.Count > known)
+            var places = Find(StartOf(model), [.. salt, .. tokens]);
+            if (salt.Length + cache.Length(slot) is var known && places.Count > known)
                 cache.Append(slot, Layer, [.. places.Skip(known)]);
         }
     }
 
     /// <summary>Takes over what it lacks of the first tokens of a slot. Any thread may call it.</summary>
-    internal void Keep(DecoderModel model, ReadOnlySpan<int> tokens, KvCache cache, int slot)
+    internal void Keep(DecoderModel model, ReadOnlySpan<int> tokens, KvCache cache, int slot, ReadOnlySpan<int> salt = default)
     {
         lock (_lock)
         {
             var start = StartOf(model);
+            tokens = (int[])[.. salt, .. tokens];
             var places = Find(start, tokens);
             var known = places.Count;
             MakeRoom(tokens.Length - known);
             while (places.Count < tokens.Length && Count < Capacity)
                 places.Add(PlaceOf(places.Count == 0 ? start : places[^1], tokens[places.Count], places.Count, mayGrow: true));
-            cache.CopyOut(slot, known, Layer, [.. places.Skip(known)]);
+            cache.CopyOut(slot, Math.Max(0, known - salt.Length), Layer, [.. places.Skip(Math.Max(known, salt.Length))]);
         }
     }
 

@@ -22,6 +22,9 @@ public sealed record SamplePrompt(int[] Prompt, IReadOnlyList<ulong> Seeds, Samp
 
     /// <summary>Makes what draws each sample's tokens; null for the usual draw. A GPU then sends every step's logits to the host.</summary>
     public Func<ITokenChooser>? Chooser { get; init; }
+
+    /// <summary>What stands before its tokens in the prefix cache; see <see cref="PrefixCache.SaltOf"/>.</summary>
+    internal int[] Salt { get; init; } = [];
 }
 
 /// <summary>The model that a job samples from. Its weights do not change before the job has ended.</summary>

@@ -46,7 +46,7 @@ internal sealed class PagedDecoder(DecoderModel model, Func<PrefixCache?>? prefi
     {
         // A single token would be computed as a decoded one is, which may change its last bits.
         if (first.Request.Prompt.Length >= FewestKept)
-            prefixes?.Invoke()?.Recall(model, first.Request.Prompt.AsSpan(..^2), _cache, first.Slot);
+            prefixes?.Invoke()?.Recall(model, first.Request.Prompt.AsSpan(..^2), _cache, first.Slot, first.Request.Salt);
         return _cache.Length(first.Slot);
     }
 
@@ -97,7 +97,7 @@ internal sealed class PagedDecoder(DecoderModel model, Func<PrefixCache?>? prefi
     private void Keep(ActiveSample sample)
     {
         if (_cache.Length(sample.Slot) is >= FewestKept and var length)
-            prefixes?.Invoke()?.Keep(model, sample.Tokens.AsSpan(0, length), _cache, sample.Slot);
+            prefixes?.Invoke()?.Keep(model, sample.Tokens.AsSpan(0, length), _cache, sample.Slot, sample.Request.Salt);
     }
 
     private bool DecodesAsItReads(int tokens) =>

@@ -29,6 +29,15 @@ internal sealed class SampledAnswers
 
     public (string Thoughts, string Answer)? Split(string text) => _marks.Split(text, _areOpen);
 
+    /// <summary>The number of tokens before a sample's answer.</summary>
+    public int ThoughtTokens(IReadOnlyList<int> ids)
+    {
+        int low = 0, high = AnswerOf(ids) is null ? 0 : ids.Count;
+        while ((low + high + 1) / 2 is var middle && low < high)
+            (low, high) = AnswerOf(ids.Take(middle)) is null or "" ? (middle, high) : (low, middle - 1);
+        return low;
+    }
+
     /// <summary>A sample's whole text, with its marks.</summary>
     public string TextOf(IEnumerable<int> ids)
     {

@@ -12,5 +12,8 @@ internal sealed class GrammarNode
     public GrammarNode? Calls { get; init; }
 
     /// <summary>Where it goes on. A loop or a recursive rule is closed by adding to this later.</summary>
-    public List<GrammarNode> Next { get; init; } = [];
+    public List<GrammarNode> Next { get => field ??= Expand is null ? [] : [Expand()]; init; }
+
+    /// <summary>Makes what follows when a text first gets here, where all possibilities would be too many.</summary>
+    public Func<GrammarNode>? Expand { get; init; }
 }

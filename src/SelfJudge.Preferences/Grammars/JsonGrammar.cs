@@ -1,4 +1,4 @@
-using System.Text.Encodings.Web;
+using System.Numerics;
 using System.Text.Json;
 
 namespace SelfJudge.Preferences.Grammars;
@@ -9,201 +9,180 @@ namespace SelfJudge.Preferences.Grammars;
 /// </summary>
 public sealed class JsonGrammar
 {
-    private const int DeepestReference = 100;
+    private readonly Dictionary<(string Schema, Notation), GrammarNode> _rules = [];
+    private readonly Queue<(GrammarNode Rule, Schema Schema, Notation Notation)> _unbuilt = [];
+    private readonly GrammarBuilder _nodes;
+    private readonly TextGrammar _texts;
+    private SchemaDocument _document = null!;
+    private bool _isAnyOrder;
 
-    // Larger whole numbers lose digits in JavaScript.
-    private const long LargestWhole = (1L << 53) - 1;
-
-    private static readonly JsonSerializerOptions Plain = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
-
-    private static readonly string[] Notes =
-        ["$schema", "$id", "$comment", "$defs", "definitions", "title", "description", "default", "examples", "deprecated"];
-
-    private static readonly Dictionary<string, string[]> KeywordsOf = new()
-    {
-        ["object"] = ["properties", "required", "additionalProperties"],
-        ["array"] = ["items", "minItems", "maxItems"],
-        ["string"] = ["minLength", "maxLength"],
-        ["integer"] = ["minimum", "maximum", "exclusiveMinimum", "exclusiveMaximum"],
-        ["number"] = [],
-        ["boolean"] = [],
-        ["null"] = [],
-    };
-
-    private static readonly JsonElement Anything = JsonElement.Parse("{}");
-
-    private readonly JsonSyntax _syntax = new();
-    private readonly Dictionary<string, GrammarNode> _rules = [];
-    private readonly Queue<(GrammarNode Rule, JsonElement Schema)> _unbuilt = [];
-    private readonly JsonElement _root;
-
-    private JsonGrammar(JsonElement root) => _root = root;
+    /// <summary>For several schemas that are parts of one grammar.</summary>
+    internal JsonGrammar(GrammarBuilder nodes) => (_nodes, _texts) = (nodes, new TextGrammar(nodes));
 
     /// <summary>The state before the first byte.</summary>
     /// <param name="opening">Text that stands before the value, as <paramref name="closing"/> stands behind it.</param>
     /// <exception cref="ArgumentException">The schema is not well formed, or has a keyword that is not enforced.</exception>
     public static GrammarState Start(string schema, string opening = "", string closing = "")
     {
-        try
+        var nodes = new GrammarBuilder();
+        var value = new JsonGrammar(nodes).Rule(schema, Schema.Root(isStrict: true), Notation.Json, isAnyOrder: false);
+        return nodes.Start(GrammarBuilder.Rule(end =>
+            nodes.Literal(opening, nodes.Space(nodes.Call(value, closing.Length == 0 ? end : nodes.Space(nodes.Literal(closing, end)))))));
+    }
+
+    /// <param name="outer">What the value must fit as well. If it is not strict, it stands in for a schema that cannot be read.</param>
+    /// <param name="isAnyOrder">Whether properties may come in any order.</param>
+    internal GrammarNode Rule(string schema, Schema outer, Notation notation, bool isAnyOrder)
+    {
+        _rules.Clear();
+        _isAnyOrder = isAnyOrder;
+        var rule = Tried(outer, notation, () =>
         {
-            var grammar = new JsonGrammar(JsonElement.Parse(schema));
-            var syntax = grammar._syntax;
-            var start = JsonSyntax.Rule(end => syntax.Literal(opening,
-                syntax.Space(grammar.Referred("#", closing.Length == 0 ? end : syntax.Space(syntax.Literal(closing, end))))));
-            while (grammar._unbuilt.TryDequeue(out var next))
-                next.Rule.Next.Add(JsonSyntax.Rule(end => grammar.Value(next.Schema, end)));
-            return GrammarState.Start(start);
-        }
-        catch (Exception e) when (e is JsonException or InvalidOperationException or FormatException or OverflowException)
-        {
-            throw new ArgumentException($"the schema is not well formed: {e.Message}");
-        }
-    }
-
-    private GrammarNode Value(JsonElement schema, GrammarNode next)
-    {
-        List<string> keywords = schema.ValueKind == JsonValueKind.True ? []
-            : [.. schema.EnumerateObject().Select(p => p.Name).Except(Notes)];
-        if (keywords.Count == 0)
-            return _syntax.Call(RuleOf("", JsonElement.Parse($$"""{"type": {{JsonSerializer.Serialize(KeywordsOf.Keys)}}}""")), next);
-        if (Get(schema, "$ref") is { } reference)
-            return Only(keywords, ["$ref"], () => Referred($"{reference}", next));
-        if (Get(schema, "anyOf") is { } ways)
-            return Only(keywords, ["anyOf"], () => Some("anyOf", ways.EnumerateArray().Select(way => Value(way, next))));
-        var types = Get(schema, "type") is { } type ? ListOf(type).ConvertAll(name => $"{name}") : null;
-        if (types?.Find(name => !KeywordsOf.ContainsKey(name)) is { } unknown)
-            throw new ArgumentException($"the schema has the unknown type '{unknown}'");
-        if (keywords.Find(keyword => keyword is "enum" or "const") is { } listing)
-        {
-            var values = listing == "const" ? [schema.GetProperty(listing)] : schema.GetProperty(listing).EnumerateArray().ToList();
-            return Only(keywords, [listing, "type"], () => Some(listing, values.Where(value => types?.Exists(t => Is(value, t)) != false)
-                .Select(value => _syntax.Literal(JsonSerializer.Serialize(value, Plain), next))));
-        }
-        types ??= [.. KeywordsOf.Where(kind => kind.Value.Intersect(keywords).Any()).Select(kind => kind.Key)];
-        // Bounds hold for all numbers, and are enforced only for whole ones.
-        var enforced = types.Where(name => name != "integer" || !types.Contains("number")).SelectMany(name => KeywordsOf[name]);
-        return Only(keywords, ["type", .. enforced], () => Some("type", types.Select(name => OfType(name, schema, next))));
-    }
-
-    private GrammarNode OfType(string type, JsonElement schema, GrammarNode next) => type switch
-    {
-        "object" => Properties(schema, next),
-        "array" => Items(schema, next),
-        "string" => Text(schema, next),
-        "integer" => Whole(schema, next),
-        "number" => _syntax.Number(next),
-        "boolean" => _syntax.Either(_syntax.Literal("true", next), _syntax.Literal("false", next)),
-        _ => _syntax.Literal("null", next),
-    };
-
-    private GrammarNode Properties(JsonElement schema, GrammarNode next)
-    {
-        var properties = (Get(schema, "properties") ?? Anything).EnumerateObject().Reverse().DistinctBy(p => p.Name).ToList();
-        var required = Get(schema, "required")?.EnumerateArray().Select(name => name.GetString()!).ToHashSet() ?? [];
-        if (required.Except(properties.Select(property => property.Name)).FirstOrDefault() is { } missing)
-            throw new ArgumentException($"the schema requires '{missing}', which is not among its properties");
-        if (properties.Count == 0 && (Get(schema, "additionalProperties") ?? Anything) is { ValueKind: not JsonValueKind.False } values)
-            return _syntax.Members("{", JsonSyntax.Rule(end =>
-                _syntax.Text(0, null, _syntax.Literal(":", _syntax.Space(Value(values, end))))), 0, null, "}", next);
-        // From the last property backwards: where to go on if none has been written yet, and if one has.
-        var first = _syntax.Space(_syntax.Literal("}", next));
-        var later = first;
-        foreach (var property in properties)
-        {
-            var member = _syntax.Space(_syntax.Literal($"{JsonSerializer.Serialize(property.Name, Plain)}:",
-                _syntax.Space(Value(property.Value, later))));
-            first = required.Contains(property.Name) ? member : _syntax.Either(member, first);
-            later = required.Contains(property.Name) ? _syntax.Literal(",", member) : _syntax.Either(_syntax.Literal(",", member), later);
-        }
-        return _syntax.Literal("{", first);
-    }
-
-    private GrammarNode Items(JsonElement schema, GrammarNode next)
-    {
-        var (least, most) = Counts(schema, "minItems", "maxItems");
-        return _syntax.Members("[", JsonSyntax.Rule(end => Value(Get(schema, "items") ?? Anything, end)), least, most, "]", next);
-    }
-
-    private GrammarNode Text(JsonElement schema, GrammarNode next)
-    {
-        var (least, most) = Counts(schema, "minLength", "maxLength");
-        return _syntax.Text(least, most, next);
-    }
-
-    private GrammarNode Whole(JsonElement schema, GrammarNode next)
-    {
-        double Bound(string keyword, double none) => Get(schema, keyword)?.GetDouble() ?? none;
-        var least = new[] { -LargestWhole, Math.Ceiling(Bound("minimum", double.MinValue)),
-            Math.Floor(Bound("exclusiveMinimum", double.MinValue)) + 1 }.Max();
-        var most = new[] { LargestWhole, Math.Floor(Bound("maximum", double.MaxValue)),
-            Math.Ceiling(Bound("exclusiveMaximum", double.MaxValue)) - 1 }.Min();
-        return least <= most ? _syntax.Whole((long)least, (long)most, next) : throw Empty("minimum");
-    }
-
-    private GrammarNode Referred(string reference, GrammarNode next)
-    {
-        var schema = Resolve(reference);
-        if (!_rules.ContainsKey(reference))
-            CheckProgress(schema, [reference], []);
-        return _syntax.Call(RuleOf(reference, schema), next);
-    }
-
-    // A rule is built later, because it may refer to itself.
-    private GrammarNode RuleOf(string name, JsonElement schema)
-    {
-        if (!_rules.TryGetValue(name, out var rule))
-            _unbuilt.Enqueue((_rules[name] = rule = new GrammarNode(), schema));
+            _document = new SchemaDocument(JsonElement.Parse(schema), _nodes);
+            return Body(outer.With("$ref", "#"), notation);
+        });
+        while (_unbuilt.TryDequeue(out var next))
+            next.Rule.Next.Add(Tried(next.Schema.Child(null), next.Notation, () => Body(next.Schema, next.Notation)));
         return rule;
     }
 
-    // A rule that comes back to itself before it has read a byte would never read one.
-    private void CheckProgress(JsonElement schema, List<string> entered, HashSet<string> checkedAlready)
+    private GrammarNode Tried(Schema substitute, Notation notation, Func<GrammarNode> build)
     {
-        if (Get(schema, "$ref")?.GetString() is { } reference)
+        try
         {
-            if (entered.Contains(reference) || entered.Count > DeepestReference)
-                throw new ArgumentException($"the schema's $ref {reference} leads only back to itself");
-            if (checkedAlready.Add(reference))
-                CheckProgress(Resolve(reference), [.. entered, reference], checkedAlready);
+            return build();
         }
-        foreach (var way in Get(schema, "anyOf")?.EnumerateArray().ToList() ?? [])
-            CheckProgress(way, entered, checkedAlready);
+        catch (Exception e) when (e is JsonException or InvalidOperationException or FormatException or OverflowException
+            || e is ArgumentException && !substitute.IsStrict && !_nodes.IsSpent)
+        {
+            return substitute.IsStrict ? throw new ArgumentException($"the schema is not well formed at {substitute.Path}: {e.Message}")
+                : Body(substitute, notation);
+        }
     }
 
-    private JsonElement Resolve(string reference)
+    // A rule is built later, because it may refer to itself.
+    private GrammarNode Value(Schema schema, Notation notation, GrammarNode next)
     {
-        var steps = Uri.UnescapeDataString(reference).Split('/');
-        var found = steps[0] == "#" ? _root : (JsonElement?)null;
-        foreach (var step in steps.Skip(1).Select(step => step.Replace("~1", "/").Replace("~0", "~")))
-            found = found is { } above ? Get(above, step) : null;
-        return found ?? throw new ArgumentException($"the schema's $ref {reference} names nothing within the schema");
+        var text = JsonSerializer.Serialize(schema.Keywords);
+        _nodes.Spend(text.Length / 20);
+        if (!_rules.TryGetValue((text, notation), out var rule))
+            _unbuilt.Enqueue((_rules[(text, notation)] = rule = new GrammarNode(), schema, notation));
+        return _nodes.Call(rule, next);
     }
 
-    private GrammarNode Some(string keyword, IEnumerable<GrammarNode> ways) =>
-        ways.ToList() is [_, ..] all ? _syntax.Either(all) : throw Empty(keyword);
+    private GrammarNode Body(Schema schema, Notation notation) => GrammarBuilder.Rule(end =>
+        _document.Ways(schema).SelectMany(way => Values(way, notation, end)).ToList() is [_, ..] all ? _nodes.Either(all)
+            : throw schema.Empty(schema.Keywords.Keys.Last()));
 
-    private static GrammarNode Only(List<string> keywords, string[] enforced, Func<GrammarNode> build) =>
-        keywords.Except(enforced).FirstOrDefault() is not { } other ? build()
-            : throw new ArgumentException($"the schema's keyword '{other}' is not enforced here: leave it out");
-
-    private static (int Least, int? Most) Counts(JsonElement schema, string fewest, string most)
+    private IEnumerable<GrammarNode> Values(Schema schema, Notation notation, GrammarNode end)
     {
-        var counts = (Least: Get(schema, fewest)?.GetInt32() ?? 0, Most: Get(schema, most)?.GetInt32());
-        return counts.Least < 0 || counts.Least > counts.Most ? throw Empty(fewest) : counts;
+        schema.Unenforced(Schema.Conditions);
+        var (other, next) = notation == Notation.Tagged ? (notation.Inner, _nodes.Literal(notation.RawText!.Value.Closing, end))
+            : (notation, end);
+        if (schema.Values?.FindAll(value => schema.Allows(Schema.TypeOf(value))) is { } values)
+        {
+            values.ForEach(value => schema.UnenforcedFor(Schema.TypeOf(value)));
+            return values.Select(value => value.ValueKind == JsonValueKind.String ? _texts.Constant(value.GetString()!, notation, end)
+                : Word(TextGrammar.Json(value), other, next));
+        }
+
+        return schema.WrittenTypes.Where(type => type != "integer" || !schema.Allows("number") || !schema.Constrains(type))
+            .Select(type => type switch
+            {
+                "object" => _nodes.Literal(other.Opening, Members(schema, other, _nodes.Space(_nodes.Literal(other.Closing, next)))),
+                "array" => _nodes.Literal("[", Items(schema, other.Inner, _nodes.Space(_nodes.Literal("]", next)))),
+                "string" => _texts.Of(schema, notation, end),
+                "integer" or "number" => new NumberGrammar(_nodes, next).Of(schema, isWhole: type == "integer"),
+                "boolean" => _nodes.Either(Word("true", other, next), Word("false", other, next)),
+                _ => Word("null", other, next),
+            });
     }
 
-    private static bool Is(JsonElement value, string type) => (value.ValueKind, type) switch
+    private GrammarNode Word(string json, Notation notation, GrammarNode next) =>
+        notation == Notation.Python && json switch { "true" => "True", "false" => "False", "null" => "None", _ => null } is { } python
+            ? _nodes.Either(_nodes.Literal(json, next), _nodes.Literal(python, next)) : _nodes.Literal(json, next);
+
+    private GrammarNode Members(Schema schema, Notation notation, GrammarNode end)
     {
-        (JsonValueKind.Number, "integer") => double.IsInteger(value.GetDouble()),
-        (JsonValueKind.True or JsonValueKind.False, _) => type == "boolean",
-        var (kind, _) => type.Equals($"{kind}", StringComparison.OrdinalIgnoreCase),
-    };
+        schema.Unenforced("patternProperties", "dependentRequired", "dependentSchemas", "dependencies");
+        var (required, properties) = (schema.Required, schema.Properties);
+        var others = schema["additionalProperties"] ?? schema["unevaluatedProperties"];
+        var (least, most) = schema.Counts("minProperties", "maxProperties");
+        var keys = _document.Flat(schema.Child(schema["propertyNames"])).Without("type");
+        var names = properties.Keys.Union(required).ToList();
+        var listed = keys.Values?.ConvertAll(key => $"{key}");
+        if (names.Count > 0 && keys.Keywords.Count > 0 && names.Except(listed ?? []).Any())
+            schema.Unenforced("propertyNames");
+        if (names.Count == 0 && listed is null && schema.Child(others, ".*") is { IsNever: false } any)
+        {
+            if (least > 1)
+                schema.Unenforced("minProperties"); // a key could come twice
+            return List([], Member(null, keys, any, notation), (least, most), notation.Separator, end);
+        }
 
-    private static List<JsonElement> ListOf(JsonElement value) =>
-        value.ValueKind == JsonValueKind.Array ? [.. value.EnumerateArray()] : [value];
+        var members = (from name in names.Count == 0 ? listed ?? [] : names
+                       let value = schema.Child(properties.TryGetValue(name, out var own) ? own : others, $".{name}")
+                       where !value.IsNever || required.Contains(name)
+                       select (Member(name, keys, value, notation), required.Contains(name))).ToList();
+        if (least > required.Count || most < members.Count)
+            schema.Unenforced(least > required.Count ? "minProperties" : "maxProperties");
+        return Named(members, notation.Separator, end);
+    }
 
-    private static JsonElement? Get(JsonElement schema, string keyword) =>
-        schema.ValueKind == JsonValueKind.Object && schema.TryGetProperty(keyword, out var value) ? value : null;
+    /// <param name="name">Null for any name that fits <paramref name="keys"/>.</param>
+    private GrammarNode Member(string? name, Schema keys, Schema value, Notation notation) => GrammarBuilder.Rule(end =>
+    {
+        var rest = Value(value, notation.Inner, end);
+        rest = _nodes.Literal(notation.BareKey?.Closing ?? ":", notation.Inner == Notation.Tagged ? rest : _nodes.Space(rest));
+        if (notation.BareKey is not var (opening, _))
+            return name is null ? Value(keys.With("type", "string"), notation, rest) : _texts.Constant(name, notation, rest);
+        return _nodes.Literal(opening + name,
+            name is null ? _texts.Bare(keys["pattern"] is null ? keys.With("pattern", @"^[\w.-]+$") : keys, rest) : rest);
+    });
 
-    private static ArgumentException Empty(string keyword) => new($"no value fits the schema's '{keyword}'");
+    // A state is the set of members that can no longer be written.
+    private GrammarNode Named(List<(GrammarNode Rule, bool IsRequired)> members, string separator, GrammarNode end)
+    {
+        var (states, isAnyOrder) = (new Dictionary<BigInteger, GrammarNode>(), _isAnyOrder);
+        return After(0);
+
+        GrammarNode After(BigInteger past) => states.TryGetValue(past, out var state) ? state : states[past] = _nodes.Later(() =>
+        {
+            var left = Enumerable.Range(0, members.Count).Where(i => (past >> i).IsEven).ToList();
+            var needed = left.FindIndex(i => members[i].IsRequired);
+            var more = _nodes.Literal(past == 0 ? "" : separator, _nodes.Space(_nodes.Either(
+                (isAnyOrder || needed < 0 ? left : left[..(needed + 1)]).Select(i =>
+                    _nodes.Call(members[i].Rule, After(isAnyOrder ? past | BigInteger.One << i : (BigInteger.One << i + 1) - 1))))));
+            return left.Count == 0 ? end : needed < 0 ? _nodes.Either(end, more) : more;
+        });
+    }
+
+    private GrammarNode Items(Schema schema, Notation notation, GrammarNode end)
+    {
+        var isDraft7 = schema["items"]?.ValueKind == JsonValueKind.Array;
+        var first = schema.List(isDraft7 ? "items" : "prefixItems").Select((item, i) => RuleOf(schema.Child(item, $"[{i}]"))).ToList();
+        var stated = schema[isDraft7 ? "additionalItems" : "items"] ?? schema["unevaluatedItems"];
+        var rest = schema.Child(stated, "[]");
+        var (least, most) = schema.Counts("minItems", "maxItems");
+        // A tuple is written whole and without further items, which its class would refuse.
+        least = schema["minItems"] is null ? Math.Min(first.Count, most ?? int.MaxValue) : least;
+        if (rest.IsNever || stated is null && first.Count >= Math.Max(1, least))
+            most = least <= first.Count ? Math.Min(first.Count, most ?? int.MaxValue) : throw schema.Empty("minItems");
+        schema.Unenforced(most <= 1 ? ["contains"] : ["contains", "uniqueItems"]);
+        return List(first, most <= first.Count ? end : RuleOf(rest), (least, most), ",", end);
+
+        GrammarNode RuleOf(Schema item) => GrammarBuilder.Rule(after => Value(item, notation, after));
+    }
+
+    private GrammarNode List(List<GrammarNode> first, GrammarNode rest, (int Least, int? Most) count, string separator, GrammarNode end)
+    {
+        var leading = Math.Min(Math.Max(1, first.Count), count.Most ?? int.MaxValue);
+        var list = _nodes.Repeated(after => Item(leading, after), count.Least - leading, count.Most - leading, end);
+        for (var i = leading - 1; i >= 0; i--)
+            list = i < count.Least ? Item(i, list) : _nodes.Either(end, Item(i, list));
+        return list;
+
+        GrammarNode Item(int i, GrammarNode after) =>
+            _nodes.Literal(i == 0 ? "" : separator, _nodes.Space(_nodes.Call(i < first.Count ? first[i] : rest, after)));
+    }
 }

@@ -158,7 +158,7 @@ public sealed partial class JinjaTemplate(string name, string source) : IDialogu
     private MarkedText Text(IReadOnlyList<Turn> turns, TokenNames tokens)
     {
         var variables = Variables.ToDictionary(v => v.Key, v => (object?)v.Value);
-        variables["messages"] = turns.Select(t => t.ToolJson is { } raw ? ValueOf(JsonElement.Parse(raw)) : new Dictionary<string, object?>
+        variables["messages"] = turns.Select(t => t.ToolJson is { } raw ? Message(JsonElement.Parse(raw)) : new Dictionary<string, object?>
         {
             ["role"] = t.Role.ToString().ToLowerInvariant(),
             ["content"] = t.Role == Role.Assistant ? Said(t.Content, tokens) : MarkedText.Content(t.Content),
@@ -170,7 +170,8 @@ public sealed partial class JinjaTemplate(string name, string source) : IDialogu
         if (turns.FirstOrDefault(turn => turn.VariablesJson is not null)?.VariablesJson is { } json)
             foreach (var variable in JsonElement.Parse(json).EnumerateObject())
                 variables[variable.Name] = ValueOf(variable.Value);
-        var text = Named(name, () => _template.Render(variables, Now));
+        // Remote clients read these errors, and the folder is none of their business.
+        var text = Named(Path.GetFileName(name), () => _template.Render(variables, Now));
         return variables.GetValueOrDefault(Switch) is false && turns is not [.., { Role: Role.Assistant }] && Thoughts is { } marks
             ? WithoutThinking(text, marks) : text;
     }
@@ -197,6 +198,16 @@ public sealed partial class JinjaTemplate(string name, string source) : IDialogu
 
     private static bool Opens(MarkedText prompt, ThoughtMarks marks) =>
         prompt.Value[EndOfContent(prompt, 0)..].TrimEnd().EndsWith(marks.Opening + marks.Label, StringComparison.Ordinal);
+
+    // A turn from ToolTurns.Spelled is a list of texts and marks in turns.
+    private static object? Message(JsonElement json) => json.ValueKind == JsonValueKind.Array
+        ? new Dictionary<string, object?>
+        {
+            ["role"] = "assistant",
+            ["content"] = json.EnumerateArray().Select((part, i) => i % 2 == 0 ? MarkedText.Content($"{part}") : Control($"{part}"))
+                .Aggregate((all, part) => all + part),
+        }
+        : ValueOf(json);
 
     private static object? ValueOf(JsonElement json) => json.ValueKind switch
     {

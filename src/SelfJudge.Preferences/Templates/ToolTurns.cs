@@ -46,6 +46,18 @@ internal static class ToolTurns
         return new Turn(Role.User, text) { ToolJson = message.ToJsonString() };
     }
 
+    /// <summary>What <see cref="Calling"/> was given; null for any other turn.</summary>
+    public static (string Text, List<(string Id, ToolCall Call)> Calls)? CallsOf(Turn turn) =>
+        JsonNode.Parse(turn.ToolJson ?? "0") is JsonObject message && message["tool_calls"] is JsonArray calls
+            ? ($"{message["content"]}", [.. calls.Select(call => ($"{call!["id"]}",
+                new ToolCall($"{call["function"]!["name"]}", Grammars.TextGrammar.Json(call["function"]!["arguments"]))))]) : null;
+
+    /// <summary>The id of the call whose result a turn is; null for any other turn.</summary>
+    public static string? CallIdOf(Turn turn) => (JsonNode.Parse(turn.ToolJson ?? "0") as JsonObject)?["tool_call_id"]?.ToString();
+
+    /// <summary>An assistant's turn whose calls are written out, as texts and marks in turns.</summary>
+    public static Turn Spelled(Turn turn, IEnumerable<string> parts) => turn with { ToolJson = JsonSerializer.Serialize(parts) };
+
     /// <summary>Whether a turn of training data calls, answers or offers tools.</summary>
     public static bool Concerns(Turn turn) => (turn.ToolJson ?? turn.VariablesJson) is not null;
 

@@ -1,4 +1,5 @@
 using SelfJudge.Answering.Tools;
+using SelfJudge.Preferences.Tools;
 
 namespace SelfJudge.Answering.Tests.Tools;
 
@@ -14,6 +15,8 @@ public sealed class ReplyParserTests
     [InlineData("qwen", "So: <tool_call>{\"name\": \"f\", \"argu", "", "So: <tool_call>{\"name\": \"f\", \"argu", "")]
     [InlineData("qwen", "<tool_call>{\"name\": \"unknown\"}</tool_call>", "", "<tool_call>{\"name\": \"unknown\"}</tool_call>", "")]
     [InlineData("qwen", " a <think>b</think> <tool_ ", "", " a <think>b</think> <tool_ ", "")]
+    [InlineData("qwen", $"<tool_call>{Call}</tool_call> Then: <tool_call>{Call}</tool_call>", "", "Then:", Called + Called)]
+    [InlineData("qwen", $"<tool_call>{{}}</tool_call><tool_call>{Call}</tool_call>", "", "<tool_call>{}</tool_call>", Called)]
     [InlineData("qwen", "<thi", "", "<thi", "")]
     [InlineData("mistral", $"[TOOL_CALLS] [{Call}, {{\"name\": \"g\", \"arguments\": {{}}, \"id\": \"x\"}}]", "", "", Called + "g{}")]
     [InlineData("mistral", "[TOOL_CALLS] []", "", "[TOOL_CALLS] []", "")]
@@ -27,7 +30,7 @@ public sealed class ReplyParserTests
         for (var size = 1; size <= reply.Length; size++)
         {
             var parser = new ReplyParser(format is null ? Thinking.Begun : Thinking.Possibly,
-                format is null ? null : new ToolOffer(format, new HashSet<string> { "f", "g" }, 9));
+                format is null ? null : new ToolOffer(format, [new("f"), new("g")], 9));
             var pieces = reply.Chunk(size).ToList();
             var parts = pieces.Select((piece, i) => parser.Feed(new string(piece), i == pieces.Count - 1)).ToList();
             Assert.Equal((thoughts, text, calls), (string.Concat(parts.Select(p => p.Thoughts)), string.Concat(parts.Select(p => p.Text)),
@@ -38,7 +41,7 @@ public sealed class ReplyParserTests
     [Fact]
     public void Text_is_passed_on_as_soon_as_it_cannot_be_a_mark()
     {
-        var parser = new ReplyParser(Thinking.Possibly, new ToolOffer(ToolFormat.Qwen, new HashSet<string>(), 1));
+        var parser = new ReplyParser(Thinking.Possibly, new ToolOffer(ToolFormat.Qwen, [], 1));
         Assert.Equal(["One", " two", " <b"], "One| two <|b".Split('|').Select(piece => parser.Feed(piece, false).Text));
     }
 }

@@ -1,5 +1,7 @@
 using System.Net;
 using System.Text.Json;
+using Microsoft.Extensions.AI;
+using Microsoft.Extensions.DependencyInjection;
 using SelfJudge.Tests.Shared;
 
 namespace SelfJudge.Hosting.Tests.Serving;
@@ -112,6 +114,42 @@ public sealed class ToolCallTests(ToolCallTests.Served served) : IClassFixture<T
             usage.At("prompt_tokens").GetInt32() - 2);
     }
 
+    [Fact]
+    public async Task Only_the_same_salt_finds_a_prompt_in_the_cache()
+    {
+        var messages = new[] { new { role = "user", content = "why does the old dog never sleep in the rain when the cat is at home" } };
+        var answers = new List<JsonElement>();
+        foreach (var salt in new[] { "a", "b", null, "a" })
+            answers.Add(await Silo.Post(Chat, new { model = "mistral", messages, max_tokens = 9, seed = 1, cache_salt = salt }));
+        Assert.Equal([false, false, false, true], answers.Select(answer =>
+            2 * answer.At("usage.prompt_tokens_details.cached_tokens").GetInt32() > answer.At("usage.prompt_tokens").GetInt32()));
+        Assert.Single(answers.DistinctBy(answer => answer.Text("choices.0.message.content")));
+    }
+
+    [Fact]
+    public async Task A_program_has_its_function_called_and_gets_a_typed_result()
+    {
+        await using var services = Services(TestData.Path("tool-list.jinja"));
+        using var agent = new FunctionInvokingChatClient(services.GetRequiredService<IChatClient>()) { MaximumIterationsPerRequest = 1 };
+        var days = new List<DateOnly>();
+        var response = await agent.GetResponseAsync<DayOfWeek>("go",
+            new() { Tools = [AIFunctionFactory.Create((DateOnly d) => days.Add(d), "f")], ToolMode = ChatToolMode.RequireAny, Seed = 1 });
+        Assert.Single(days);
+        Assert.Contains($"\"{response.Result}\"", response.Text);
+    }
+
+    [Fact]
+    public async Task A_program_gets_thoughts_apart_and_may_send_them_back()
+    {
+        await using var services = Services(Silo.Options.Serve!.Models.First(model => model.Name == "thinker").Template!);
+        var (chat, options) = (services.GetRequiredService<IChatClient>(), new ChatOptions { MaxOutputTokens = 4, Temperature = 0 });
+        var question = new ChatMessage(ChatRole.User, "a tale of the only green cat that ever sat on a mat in the rain");
+        var first = await chat.GetResponseAsync(question, options);
+        Assert.IsType<TextReasoningContent>(Assert.Single(first.Messages[0].Contents));
+        Assert.Equal(4, first.Usage!.ReasoningTokenCount);
+        Assert.True((await chat.GetResponseAsync([question, .. first.Messages, question], options)).Usage!.CachedInputTokenCount > 16);
+    }
+
     [Theory]
     [InlineData("thinker", """ "tools": [F] """, "tools: this model's chat template has no tool calls")]
     [InlineData("qwen", """ "tools": [F, F] """, "tools[1]")]
@@ -119,12 +157,12 @@ public sealed class ToolCallTests(ToolCallTests.Served served) : IClassFixture<T
     [InlineData("qwen", """ "tools": [{"type": "function", "name": "a", "name": "b"}] """, "tools")]
     [InlineData("qwen", """ "tool_choice": "required" """, "tool_choice")]
     [InlineData("qwen", """ "tools": [F], "tool_choice": {"type": "function", "name": "other"} """, "tool_choice")]
-    [InlineData("qwen", """ "tools": [F], "response_format": {"type": "json_object"} """, "response_format")]
+    [InlineData("qwen@2", """ "cache_salt": "a" """, "cache_salt")]
     [InlineData("qwen", """ "chat_template_kwargs": {"messages": []} """, "sets messages itself")]
     [InlineData("qwen", """ "chat_template_kwargs": {"a": "\ud800"} """, "chat_template_kwargs")]
     [InlineData("qwen", """
-        "tools": [{"type": "function", "name": "f", "strict": true, "parameters": {"pattern": "a"}}], "tool_choice": "required"
-        """, "pattern")]
+        "tools": [{"type": "function", "name": "f", "strict": true, "parameters": {"properties": {"a": {"uniqueItems": true}}}}]
+        """, "tools: f: the schema's keyword 'uniqueItems' is not enforced at $.a")]
     public async Task What_cannot_be_done_is_refused_by_name(string model, string keys, string message)
     {
         var given = keys.Replace("F", """{"type": "function", "function": {"name": "f"}}""", StringComparison.Ordinal);
@@ -133,6 +171,12 @@ public sealed class ToolCallTests(ToolCallTests.Served served) : IClassFixture<T
         Assert.Equal(HttpStatusCode.BadRequest, response.StatusCode);
         Assert.Contains(message, JsonElement.Parse(await response.Content.ReadAsStringAsync()).Text("error.message"));
     }
+
+    private ServiceProvider Services(string template) => new ServiceCollection().AddSelfJudge(ServingSilo.Llama.Model, options =>
+    {
+        options.Template = template;
+        options.Gateway = new IPEndPoint(IPAddress.Loopback, Silo.Server.Options.GatewayPort);
+    }).BuildServiceProvider();
 
     // The text of a dialogue's tokens, without special ones.
     private async Task<string> Prompt(string model, object[] messages)

@@ -4,6 +4,7 @@ import { createOpenAI } from "@ai-sdk/openai";
 import { ChatOpenAI } from "@langchain/openai";
 import { generateText, stepCountIs, streamText, tool } from "ai";
 import OpenAI from "openai";
+import { zodResponseFormat, zodTextFormat } from "openai/helpers/zod";
 import { z } from "zod";
 
 const [baseURL, apiKey, prompt] = [process.argv[2], "none", "go"];
@@ -29,3 +30,13 @@ schema.parse(JSON.parse(streamed.tool_calls[0].function.arguments));
 
 const chain = new ChatOpenAI({ model: "llama", apiKey, configuration: { baseURL } });
 schema.parse(await chain.withStructuredOutput(schema, { name: "f", method: "functionCalling" }).invoke(prompt));
+
+// The strict helpers validate the answer with zod itself.
+const client = new OpenAI({ baseURL, apiKey });
+const kinds = z.discriminatedUnion("k", [z.object({ k: z.literal("a") }), z.object({ k: z.literal("b") })]);
+for (const x of [z.iso.date(), z.iso.time({ precision: 0 }), z.uuid(), z.email().max(20), z.number().gt(0).lt(1).nullable(), kinds]) {
+  const [asked, type] = [{ model: "llama", seed: 1 }, z.object({ x })];
+  const chat = await client.chat.completions.parse({ ...asked, messages: request.messages, response_format: zodResponseFormat(type, "t") });
+  const response = await client.responses.parse({ ...asked, input: prompt, text: { format: zodTextFormat(type, "t") } });
+  assert.deepEqual(type.parse(response.output_parsed), chat.choices[0].message.parsed);
+}

@@ -1,8 +1,10 @@
 using System.IO.Hashing;
 using System.Text;
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using Microsoft.AspNetCore.Http;
 using SelfJudge.Abstractions;
+using SelfJudge.Answering;
 using SelfJudge.Answering.Answers;
 
 namespace SelfJudge.Hosting;
@@ -23,7 +25,12 @@ internal sealed record BatchErrors(string Object, IReadOnlyList<ErrorDetail> Dat
 /// <param name="Status">in_progress, completed, failed, cancelling or cancelled.</param>
 internal sealed record BatchObject(string Id, string Object, string Endpoint, string InputFileId, string CompletionWindow, string Status,
     string? OutputFileId, string? ErrorFileId, BatchErrors? Errors, long CreatedAt, long InProgressAt, long? CompletedAt, long? FailedAt,
-    long? CancelledAt, RequestCounts RequestCounts, Dictionary<string, string>? Metadata);
+    long? CancelledAt, RequestCounts RequestCounts, Dictionary<string, string>? Metadata)
+{
+    /// <summary>Says so if the server does not keep it over a restart.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Warning { get; init; }
+}
 
 /// <summary><c>/v1/batches</c>: many requests as one job of the cluster. Each caller sees only their own.</summary>
 internal sealed class BatchRoutes(ApiRoutes routes)
@@ -50,7 +57,7 @@ internal sealed class BatchRoutes(ApiRoutes routes)
         });
     }
 
-    private static bool IsOwn(BatchStatus batch, HttpContext http) =>
+    public static bool IsOwn(BatchStatus batch, HttpContext http) =>
         batch.Endpoint is not null && batch.Input.Owner == FileRoutes.OwnerOf(http);
 
     private static BatchObject ObjectOf(BatchStatus batch)
@@ -78,7 +85,10 @@ internal sealed class BatchRoutes(ApiRoutes routes)
         var plan = BatchPlan.Of([.. models.Select(routes.Models.ForBatch)]) with { Endpoint = asked.Endpoint, Metadata = asked.Metadata };
         var id = JobIds.NewBatch();
         await Grains.GetGrain<IBatchGrain>(id).Start(new BatchRequest(input, $"requests to {string.Join(", ", models)}", plan.ToJson()));
-        return ObjectOf(await Find(Grains, http, id));
+        var warning = routes.Models.Options.WarningOfLoss;
+        if (warning is not null)
+            Notes.Say($"{id}: {warning}");
+        return ObjectOf(await Find(Grains, http, id)) with { Warning = warning };
     }
 
     // Checks every line before any is answered.

@@ -1,4 +1,5 @@
 using System.Text;
+using System.Text.Json.Serialization;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.WebUtilities;
@@ -9,7 +10,12 @@ namespace SelfJudge.Hosting;
 
 /// <summary>The input or output of a batch.</summary>
 /// <param name="Bytes">0 for an output, whose size is not known.</param>
-internal sealed record FileObject(string Id, string Object, long Bytes, long CreatedAt, string Filename, string Purpose, string Status);
+internal sealed record FileObject(string Id, string Object, long Bytes, long CreatedAt, string Filename, string Purpose, string Status)
+{
+    /// <summary>Says so if the server does not keep it over a restart.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Warning { get; init; }
+}
 
 /// <summary>Says that a file is gone.</summary>
 internal sealed record DeletedFile(string Id, string Object, bool Deleted);
@@ -17,7 +23,7 @@ internal sealed record DeletedFile(string Id, string Object, bool Deleted);
 /// <summary><c>/v1/files</c>: the inputs and outputs of batches. Each caller sees only their own.</summary>
 internal sealed class FileRoutes(ApiRoutes routes)
 {
-    private const string Purpose = "batch", Output = "file-output-", Errors = "file-errors-";
+    private const string Purpose = "batch", OutputPurpose = "batch_output", Output = "file-output-", Errors = "file-errors-";
     private const long LongestFile = 1L << 30;
     private const int UsualLimit = 10_000;
 
@@ -51,6 +57,9 @@ internal sealed class FileRoutes(ApiRoutes routes)
     private static FileObject ObjectOf(StoredFile file) =>
         new(file.Id, "file", file.Bytes, file.Created.ToUnixTimeSeconds(), file.Name, Purpose, "processed");
 
+    private static FileObject ObjectOf(BatchStatus batch, string id) =>
+        new(id, "file", 0, batch.Created.ToUnixTimeSeconds(), $"{id}.jsonl", OutputPurpose, "processed");
+
     private async Task<FileObject?> Upload(HttpContext http)
     {
         if (!MediaTypeHeaderValue.TryParse(http.Request.ContentType, out var type) || type.Boundary.Length == 0)
@@ -72,7 +81,11 @@ internal sealed class FileRoutes(ApiRoutes routes)
             if (file is not { Lines: > 0 })
                 throw ApiException.Invalid("file", "send a file with one request in each line");
             await Grains.GetGrain<IBatchListGrain>(0).Set(file.Id, isRunning: false);
-            return ObjectOf(file);
+            return ObjectOf(file) with { Warning = routes.Models.Options.WarningOfLoss };
+        }
+        catch (DecoderFallbackException) when (file is null)
+        {
+            throw ApiException.Invalid("file", "is not text in UTF-8 or UTF-16: save it as UTF-8");
         }
         catch when (file is not null)
         {
@@ -84,7 +97,7 @@ internal sealed class FileRoutes(ApiRoutes routes)
     // Not by ReadLine, which would read a line of any length into memory.
     private static async IAsyncEnumerable<string> Lines(Stream body)
     {
-        using var reader = new StreamReader(body, Strict, detectEncodingFromByteOrderMarks: false);
+        using var reader = new StreamReader(body, Strict, detectEncodingFromByteOrderMarks: true);
         var line = new StringBuilder();
         var block = new char[1 << 16];
         var number = 1;
@@ -110,12 +123,16 @@ internal sealed class FileRoutes(ApiRoutes routes)
     {
         var ids = (await Grains.GetGrain<IBatchListGrain>(0).All()).Where(JobIds.IsFile);
         var files = await Task.WhenAll(ids.Select(id => Grains.GetGrain<IStoredFileGrain>(id).Describe()));
-        return ObjectList.Of(http.Request, files.OfType<StoredFile>().Where(f => f.Owner == OwnerOf(http)).Select(ObjectOf), f => f.Id,
-            UsualLimit);
+        return ObjectList.Of(http.Request, $"{http.Request.Query["purpose"]}" switch
+        {
+            "" or Purpose => files.OfType<StoredFile>().Where(file => file.Owner == OwnerOf(http)).Select(ObjectOf),
+            OutputPurpose => (await Grains.AllBatches()).Where(batch => BatchRoutes.IsOwn(batch, http) && batch.Done > batch.Failed)
+                .Select(batch => ObjectOf(batch, OutputOf(batch.Id))),
+            _ => [],
+        }, file => file.Id, UsualLimit);
     }
 
-    private async Task<FileObject?> Describe(HttpContext http) => await BatchOf(http) is { } batch
-        ? new FileObject(IdOf(http), "file", 0, batch.Created.ToUnixTimeSeconds(), $"{IdOf(http)}.jsonl", "batch_output", "processed")
+    private async Task<FileObject?> Describe(HttpContext http) => await BatchOf(http) is { } batch ? ObjectOf(batch, IdOf(http))
         : ObjectOf(await Find(Grains, http, IdOf(http)));
 
     private async Task<string?> Download(HttpContext http)

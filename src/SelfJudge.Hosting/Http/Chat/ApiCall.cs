@@ -5,7 +5,6 @@ using Microsoft.AspNetCore.Http;
 using SelfJudge.Abstractions;
 using SelfJudge.Answering.Answers;
 using SelfJudge.Answering.Replies;
-using SelfJudge.Answering.Tools;
 
 namespace SelfJudge.Hosting;
 
@@ -28,8 +27,6 @@ internal sealed class ApiCall(HttpContext http, ServedModels models, RequestTele
         telemetry?.Model = name;
         return (client, samples, usual);
     }
-
-    public ChatFormat FormatOf(ModelClient client) => models.FormatOf(client.Model);
 
     /// <summary>Counts the tokens of a request, for its client and for the metrics.</summary>
     /// <param name="prompts">The whole samples of each prompt, the losers of tournaments included.</param>

@@ -71,6 +71,7 @@ internal sealed partial class ApiRoutes(WebApplication app, Func<HttpContext, Ac
             if (!isAllowed(http, role))
                 throw new ApiException(StatusCodes.Status401Unauthorized, "the key is missing, wrong or not allowed to do this: send the "
                     + "header 'Authorization: Bearer KEY'", null, "invalid_api_key");
+            await _models.Loaded.WaitAsync(_models.Options.RequestTimeout, _time, http.RequestAborted);
             await answer();
         }
         catch (Exception e) when (http.RequestAborted.IsCancellationRequested || e is IOException and not BadHttpRequestException)

@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using SelfJudge.Abstractions;
+using SelfJudge.Answering.Replies;
 using SelfJudge.Answering.Tools;
 using SelfJudge.Preferences.Templates;
 
@@ -65,7 +66,7 @@ internal sealed record RequestMessage(string Role = "", JsonElement? Content = n
         }
     }
 
-    private string Text(string key)
+    public string Text(string key)
     {
         // OpenAI's own answers have no content when they are empty, and clients send them back so.
         if (Content is null && Role == "assistant")

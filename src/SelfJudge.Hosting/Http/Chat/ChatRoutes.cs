@@ -22,7 +22,7 @@ internal static class ChatRoutes
         var samples = SamplingRequest.Within("self_judge.samples", named ?? request.SelfJudge?.Samples ?? usual, 1,
             ServeOptions.MostSamples);
         var choices = request.Choices(samples);
-        var setup = new ChatSetup(request, RequestMessage.TurnsOf(request.Messages), call.FormatOf(model));
+        var setup = request.SetUp(RequestMessage.TurnsOf(request.Messages), model.Format);
         var maxTokens = SamplingRequest.Within(request.MaxCompletionTokens is null ? "max_tokens" : "max_completion_tokens",
             request.MaxCompletionTokens ?? request.MaxTokens ?? model.Model.Sampling.MaxNewTokens, 1, 1 << 20);
         ReplyRequest Asking(int count, int part) =>

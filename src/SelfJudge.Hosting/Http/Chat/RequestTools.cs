@@ -1,6 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using SelfJudge.Answering.Tools;
+using SelfJudge.Preferences.Tools;
 
 namespace SelfJudge.Hosting;
 
@@ -15,6 +15,13 @@ internal static class RequestTools
         if (mode == "none")
             return ([], []);
         var offered = tools is { } list ? Definitions(NodeOf(list, "tools")) : [];
+        if (chosen is JsonObject some && TextOf(some["type"]) == "allowed_tools")
+        {
+            var allowed = some["allowed_tools"] as JsonObject ?? some;
+            offered = [.. offered.IntersectBy(Definitions(allowed["tools"]).Select(tool => tool.Name), tool => tool.Name)];
+            mode = TextOf(allowed["mode"]);
+        }
+
         if (mode == "auto")
             return (offered, []);
         var demanded = offered.FindAll(tool => mode == "required" || tool.Name == TextOf(FunctionOf(chosen)?["name"]));

@@ -19,6 +19,8 @@ internal sealed record ResponseRequest : DialogueRequest
 
     public TextOptions? Text { get; init; }
 
+    public ThinkingOptions? Reasoning { get; init; }
+
     public List<Turn> Turns()
     {
         List<Turn> system = Instructions is null ? [] : [new Turn(Role.System, Instructions)];
@@ -42,6 +44,7 @@ internal sealed record ResponseRequest : DialogueRequest
     private List<RequestMessage?> Messages()
     {
         var messages = new List<RequestMessage?>();
+        string? thoughts = null;
         foreach (var json in Input.EnumerateArray())
             switch (json.Deserialize<InputItem>(PromptResult.Json))
             {
@@ -49,21 +52,31 @@ internal sealed record ResponseRequest : DialogueRequest
                     if (messages is not [.., { Role: "assistant" }])
                         messages.Add(new RequestMessage("assistant"));
                     var call = new MessageCall(item.CallId, "function", new(item.Name, item.Arguments));
-                    messages[^1] = messages[^1]! with { ToolCalls = [.. messages[^1]!.ToolCalls ?? [], call] };
+                    messages[^1] = messages[^1]! with { ToolCalls = [.. messages[^1]!.ToolCalls ?? [], call], ReasoningContent = thoughts };
                     break;
                 case { Type: "function_call_output" } item:
                     messages.Add(new RequestMessage("tool", item.Output, ToolCallId: item.CallId));
+                    thoughts = null;
                     break;
-                case not { Type: "reasoning" }:
+                case { Type: "reasoning" } item:
+                    thoughts = item.Content is null ? null : new RequestMessage(Content: item.Content).Text("input");
+                    break;
+                default:
                     messages.Add(json.Deserialize<RequestMessage>(PromptResult.Json));
+                    thoughts = messages[^1] is { Role: "assistant" } ? thoughts : null;
                     break;
             }
         return messages;
     }
 
     private sealed record InputItem(string? Type = null, string? CallId = null, string? Name = null, string? Arguments = null,
-        JsonElement? Output = null);
+        JsonElement? Output = null, JsonElement? Content = null);
 }
+
+/// <summary>How the model thinks.</summary>
+/// <param name="Effort">As reasoning_effort.</param>
+[JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Skip)]
+internal sealed record ThinkingOptions(string? Effort = null);
 
 /// <summary>How the answer is written.</summary>
 [JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Skip)]
@@ -72,7 +85,8 @@ internal sealed record TextOptions(OutputFormat? Format = null);
 /// <summary>An answer of the Responses protocol.</summary>
 /// <param name="Status">in_progress, completed, or incomplete if it reached its limit of tokens.</param>
 internal sealed record ModelResponse(string Id, string Object, long CreatedAt, string Model, string Status,
-    IReadOnlyList<OutputItem> Output, IncompleteDetails? IncompleteDetails, ResponseUsage? Usage);
+    IReadOnlyList<OutputItem> Output, IncompleteDetails? IncompleteDetails, ResponseUsage? Usage, JsonElement Tools, JsonElement ToolChoice,
+    bool ParallelToolCalls);
 
 /// <summary>What the model thinks, says or calls.</summary>
 /// <param name="Type">reasoning, message or function_call.</param>
@@ -105,4 +119,9 @@ internal sealed record OutputText(string Type, string Text, IReadOnlyList<string
 internal sealed record IncompleteDetails(string Reason);
 
 /// <summary>The tokens of a request. Every sample of a tournament counts.</summary>
-internal sealed record ResponseUsage(int InputTokens, int OutputTokens, int TotalTokens, PromptDetails InputTokensDetails);
+internal sealed record ResponseUsage(int InputTokens, int OutputTokens, int TotalTokens, PromptDetails InputTokensDetails,
+    OutputDetails OutputTokensDetails);
+
+/// <summary>What is known of the tokens that were sampled.</summary>
+/// <param name="ReasoningTokens">Those of thoughts, with their marks.</param>
+internal sealed record OutputDetails(int ReasoningTokens);

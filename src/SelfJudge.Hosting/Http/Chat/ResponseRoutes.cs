@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Json;
 using SelfJudge.Abstractions;
 using SelfJudge.Answering.Answers;
+using SelfJudge.Answering.Replies;
 using SelfJudge.Answering.Tools;
 using SelfJudge.Preferences.Sampling;
 
@@ -29,8 +30,12 @@ internal sealed class ResponseRoutes(ApiCall call, ResponseRequest request)
             throw ApiException.Invalid("n", "a response has one answer: use /v1/chat/completions for several");
         var maxTokens = SamplingRequest.Within("max_output_tokens",
             request.MaxOutputTokens ?? request.MaxTokens ?? model.Model.Sampling.MaxNewTokens, 1, 1 << 20);
-        var formatted = request with { ResponseFormat = request.Text?.Format ?? request.ResponseFormat };
-        var setup = new ChatSetup(formatted, request.Turns(), call.FormatOf(model));
+        var formatted = request with
+        {
+            ResponseFormat = request.Text?.Format ?? request.ResponseFormat,
+            ReasoningEffort = request.Reasoning?.Effort ?? request.ReasoningEffort,
+        };
+        var setup = formatted.SetUp(request.Turns(), model.Format);
         var asked = setup.Prepare(formatted.Asking(model, setup.Prompt, named ?? usual, maxTokens));
         var best = asked.Seeds.Count > 1 ? await model.Best(asked, call.Cancellation) : null;
         var parser = setup.NewParser();
@@ -43,7 +48,7 @@ internal sealed class ResponseRoutes(ApiCall call, ResponseRequest request)
             last = piece;
             await Write(parser.Feed(piece.Text, piece.End is not null));
         }
-        await End(last!.End!.Finish == FinishReason.Stop ? Completed : "incomplete", call.Count([best?.Samples ?? [last]]));
+        await End(last!.End!.Finish == FinishReason.Stop ? Completed : "incomplete", best?.Samples ?? [last]);
     }
 
     private async Task Write(ReplyParts parts)
@@ -93,12 +98,13 @@ internal sealed class ResponseRoutes(ApiCall call, ResponseRequest request)
         await Finish(_output[^1] with { Status = status, Content = [part] });
     }
 
-    private async Task End(string status, Usage usage)
+    private async Task End(string status, IReadOnlyList<ReplyPiece> samples)
     {
+        var (input, output, total, cached) = call.Count([samples]);
         if (_output.Count == 0)
             await Append(Said, "");
         await Close(status);
-        var response = Response(status, new(usage.PromptTokens, usage.CompletionTokens, usage.TotalTokens, usage.PromptTokensDetails)) with
+        var response = Response(status, new(input, output, total, cached, new(samples.Sum(sample => sample.End!.ThoughtTokens)))) with
         {
             IncompleteDetails = status == Completed ? null : new("max_output_tokens"),
         };
@@ -119,13 +125,21 @@ internal sealed class ResponseRoutes(ApiCall call, ResponseRequest request)
         return Send("output_item.done", new { OutputIndex = _output.Count - 1, Item = item });
     }
 
-    private Task SendOfItem(string name, string key, object value) => Send(name, new Dictionary<string, object>
+    private Task SendOfItem(string name, string key, object value)
     {
-        ["item_id"] = _output[^1].Id,
-        ["output_index"] = _output.Count - 1,
-        ["content_index"] = 0,
-        [key] = value,
-    });
+        var keys = new Dictionary<string, object>
+        {
+            ["item_id"] = _output[^1].Id,
+            ["output_index"] = _output.Count - 1,
+            ["content_index"] = 0,
+            [key] = value,
+        };
+        if (name.StartsWith(Said, StringComparison.Ordinal))
+            keys["logprobs"] = Array.Empty<object>();
+        if (_output[^1].Name is { } function)
+            keys["name"] = function;
+        return Send(name, keys);
+    }
 
     // Does nothing unless the request is for a stream.
     private Task Send(string name, object content)
@@ -139,7 +153,9 @@ internal sealed class ResponseRoutes(ApiCall call, ResponseRequest request)
     }
 
     private ModelResponse Response(string status, ResponseUsage? usage) =>
-        new($"resp_{call.Id}", "response", call.Created, request.Model, status, _output, null, usage);
+        new($"resp_{call.Id}", "response", call.Created, request.Model, status, _output, null, usage,
+            request.Tools ?? JsonElement.Parse("[]"), request.ToolChoice ?? JsonElement.Parse("\"auto\""),
+            request.ParallelToolCalls != false);
 
     private string ItemId(string kind) => $"{kind}_{call.Id}{_output.Count}";
 }

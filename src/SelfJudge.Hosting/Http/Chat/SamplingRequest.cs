@@ -81,6 +81,9 @@ internal abstract record SamplingRequest
 
     public StreamOptions? StreamOptions { get; init; }
 
+    /// <summary>Only requests with the same salt find each other's tokens in the prefix cache.</summary>
+    public string? CacheSalt { get; init; }
+
     [JsonExtensionData]
     public Dictionary<string, JsonElement>? Others { get; set; }
 
@@ -128,6 +131,7 @@ internal abstract record SamplingRequest
         return model.Request(prompt, samples, part == 0 ? seed : Seeds.Derive(Seeds.Derive(seed, "choice"), part), sampling) with
         {
             Stop = Stops(),
+            CacheSalt = CacheSalt,
             Steering = Steering(model.Model.Steering ?? new()),
         };
     }

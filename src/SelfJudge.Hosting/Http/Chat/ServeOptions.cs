@@ -44,6 +44,9 @@ public sealed record ServeOptions(IReadOnlyList<ServedModel> Models)
     /// <summary>The folder in which chat answers and the feedback on them are kept; null keeps nothing.</summary>
     public string? Keep { get; init; }
 
+    /// <summary>What clients are told when a file or a batch is accepted; null if these outlast the server.</summary>
+    internal string? WarningOfLoss { get; init; }
+
     /// <summary>After so long a request is given up.</summary>
     public TimeSpan RequestTimeout { get; init; } = TimeSpan.FromMinutes(10);
 }

@@ -4,7 +4,6 @@ using Microsoft.AspNetCore.Http;
 using SelfJudge.Answering;
 using SelfJudge.Answering.Models;
 using SelfJudge.Answering.Replies;
-using SelfJudge.Answering.Tools;
 using SelfJudge.Modeling.Tokenizers;
 
 namespace SelfJudge.Hosting;
@@ -15,7 +14,7 @@ internal sealed class ServedModels : IDisposable
     private readonly OrderedDictionary<string, (SubmittedModel Model, int Samples)> _models = [];
     private readonly ConcurrentDictionary<string, CallMeter> _meters = [];
     private readonly ConcurrentDictionary<string, PromptEncoder> _encoders = [];
-    private readonly ConcurrentDictionary<string, ChatFormat> _formats = [];
+    private readonly TaskCompletionSource _loaded = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile Dictionary<string, ModelClient>? _clients;
 
     /// <summary>Finds the models and checks them, without loading any.</summary>
@@ -42,6 +41,9 @@ internal sealed class ServedModels : IDisposable
         private set;
     }
 
+    /// <summary>Ends when loading has, whether or not it succeeded.</summary>
+    public Task Loaded => _loaded.Task;
+
     public IEnumerable<string> Names => _models.Keys;
 
     private static ApiException StillLoading =>
@@ -66,12 +68,13 @@ internal sealed class ServedModels : IDisposable
         {
             await Task.WhenAll(clients.Values.Select(client => client.Open()));
             // Now, so that the first chat does not wait for it.
-            foreach (var (model, _) in _models.Values)
-                _ = FormatOf(model);
+            foreach (var client in clients.Values)
+                _ = client.Format;
         }
         finally
         {
             _clients = clients;
+            _loaded.TrySetResult();
         }
     }
 
@@ -92,9 +95,6 @@ internal sealed class ServedModels : IDisposable
     /// <param name="loaded">When the model was loaded. Some templates write that date.</param>
     public PromptEncoder EncoderOf(SubmittedModel model, DateTimeOffset loaded) =>
         _encoders.GetOrAdd(model.Id, _ => model.Encoder(loaded)!);
-
-    public ChatFormat FormatOf(SubmittedModel model) =>
-        _formats.GetOrAdd(model.Id, _ => new ChatFormat(model.Encoder()?.Dialogue));
 
     public BatchModel ForBatch(string name) => new(name, _models[name].Model, _models[name].Samples);
 

@@ -37,20 +37,21 @@ internal static class TokenizeRoutes
         var started = routes.Time.GetLocalNow();
         routes.Post<TokenizeRequest, TokenizeResponse>("/tokenize", "tokenize", "Turn a text or a dialogue into ids.", (call, request) =>
         {
-            var encoder = routes.Models.EncoderOf(call.Find(request.Model ?? routes.Models.Names.First()).Client.Model, started);
-            var ids = IdsOf(request, encoder);
+            var client = call.Find(request.Model ?? routes.Models.Names.First()).Client;
+            var encoder = routes.Models.EncoderOf(client.Model, started);
+            var ids = IdsOf(request, encoder, client);
             return call.Answer(new TokenizeResponse(ids.Length, encoder.MaxLength, ids));
         });
     }
 
-    private static int[] IdsOf(TokenizeRequest request, PromptEncoder encoder)
+    private static int[] IdsOf(TokenizeRequest request, PromptEncoder encoder, ModelClient client)
     {
         var begins = request.AddSpecialTokens ?? request.AddSpecial ?? request.Prompt is not null;
         return (request.Prompt, request.Content, request.Messages) switch
         {
             ({ } text, null, null) => encoder.Encode([new(text, IsControl: true)], begins),
             (null, { } text, null) => encoder.Encode([new(text, IsControl: true)], begins),
-            (null, null, { } messages) when ChatTurns.PromptOf(RequestMessage.TurnsOf(messages)) is var prompt =>
+            (null, null, { } messages) when ChatTurns.PromptOf(client.Format.Fitted(RequestMessage.TurnsOf(messages))) is var prompt =>
                 encoder.EncodeBegun(prompt.Turns!, prompt.Text),
             _ => throw ApiException.Invalid("prompt", "give one of prompt, content and messages"),
         };

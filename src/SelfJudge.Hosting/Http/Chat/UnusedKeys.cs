@@ -12,8 +12,9 @@ internal static class UnusedKeys
     private static readonly string[] Ignored =
     [
         "user", "metadata", "store", "service_tier", "parallel_tool_calls", "safety_identifier", "prompt_cache_key", "request_id",
-        "cache_salt", "cache_prompt", "id_slot", "repeat_last_n", "mirostat_tau", "mirostat_eta", "dry_base", "dry_allowed_length",
-        "dry_penalty_last_n", "dry_sequence_breakers", "xtc_threshold", "dynatemp_exponent",
+        "prediction", "cache_prompt", "id_slot", "repeat_last_n", "mirostat_tau", "mirostat_eta", "dry_base", "dry_allowed_length",
+        "dry_penalty_last_n", "dry_sequence_breakers", "xtc_threshold", "dynatemp_exponent", "prompt_cache_retention", "client_metadata",
+        "prompt_cache_options", "max_tool_calls",
     ];
 
     // The values of the other keys that ask for nothing.
@@ -24,8 +25,9 @@ internal static class UnusedKeys
           "stop_token_ids": [[]], "bad_words": [[]], "include_stop_str_in_output": [false],
           "skip_special_tokens": [true], "echo": [false], "suffix": [""], "n_probs": [0], "timings_per_token": [false], "priority": [0],
           "tools": [[]], "tool_choice": ["none", "auto"], "functions": [[]], "function_call": ["none", "auto"], "lora": [[]],
-          "grammar": [""], "modalities": [["text"]], "chat_template_kwargs": [{}], "include": [[]], "truncation": ["disabled"],
-          "background": [false], "reasoning": [{}], "top_logprobs": [0]
+          "grammar": [""], "modalities": [["text"]], "chat_template_kwargs": [{}], "truncation": ["disabled"],
+          "background": [false], "reasoning": [{}], "top_logprobs": [0], "verbosity": ["medium"],
+          "include": [[], ["reasoning.encrypted_content"]]
         }
         """);
 
