@@ -12,7 +12,6 @@ using SelfJudge.Modeling.Tokenizers;
 using SelfJudge.Preferences.Data;
 using SelfJudge.Preferences.Learning;
 using SelfJudge.Preferences.Recipes;
-using SelfJudge.Preferences.Settings;
 using SelfJudge.Preferences.Templates;
 
 namespace SelfJudge.Client.Data;
@@ -27,7 +26,7 @@ internal static class DataCommand
     {
         var data = new Option<string[]>("--data")
         {
-            Description = "Files or folders of preference pairs or prompts.",
+            Description = "Files or folders of preference pairs, or of prompts for --grader.",
             Required = true,
             AllowMultipleArgumentsPerToken = true
         };
@@ -54,8 +53,7 @@ internal static class DataCommand
         inspect.SetAction(async (parse, cancellation) =>
         {
             var paths = Array.ConvertAll(parse.GetValue(data)!, LocalPaths.OfData);
-            if (!trial.IsAskedFor(parse) && !(parse.GetValue(columns)?.NamesOnlyPrompts
-                ?? Array.TrueForAll(paths, path => PreferenceFiles.HoldsOnlyPrompts(path, Revisions.Latest))))
+            if (!trial.IsAskedFor(parse) && parse.GetValue(columns)?.NamesOnlyPrompts != true)
                 Inspect(parse, paths);
             else
                 await trial.Run(parse, paths, parse.GetValue(columns), parse.GetValue(seed), parse.GetValue(json),

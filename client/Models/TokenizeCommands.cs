@@ -35,7 +35,8 @@ internal static class TokenizeCommands
                 var named = NamedTemplates.ParseTemplate(parse.GetValue(template));
                 // Who has texts alone needs no template.
                 var encoder = new Lazy<PromptEncoder>(() => new PromptEncoder(tokenizer, ModelFolder.ReadDialogue(folder, tokenizer,
-                    named ?? DialogueTemplates.Of(folder, "--template"), TimeProvider.System.GetLocalNow()), int.MaxValue));
+                    named ?? DialogueTemplates.Of(folder, "--template"), TimeProvider.System.GetLocalNow()), int.MaxValue)
+                    .With(thinking: null, revision: null));
                 return line => Encode(tokenizer, encoder, line, isSpecial);
             });
         tokenize.Add(special);

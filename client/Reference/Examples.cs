@@ -51,7 +51,7 @@ internal static class Examples
         "cluster logs --follow",
         "cluster down",
         "silo --model-host host-0 --gateway-port 30000",
-        "certificates --out tls --silo 10.0.0.1",
+        "certificates --out tls --host 10.0.0.1",
         "tokenize --model model --in texts.jsonl",
         "detokenize --model model --in ids.jsonl",
         "completion bash",

@@ -25,6 +25,25 @@ public sealed class AlignTests : IDisposable
         await Succeed("data", "inspect", "--data", Pairs(), "--model", TestData.Path("llama"),
             "--judge-template", "instructions-pointwise"));
 
+    [Theory(Explicit = true)]
+    [InlineData("gemma3", TemplateTraits.None)]
+    [InlineData("gemma4", TemplateTraits.EmptyThought | TemplateTraits.DropsThoughts)]
+    [InlineData("granite4", TemplateTraits.None)]
+    [InlineData("lfm2", TemplateTraits.GenerationMarks | TemplateTraits.DropsThoughts)]
+    [InlineData("ministral3", TemplateTraits.RefusesEmpty)]
+    [InlineData("olmo3", TemplateTraits.LastEnding)]
+    [InlineData("qwen3.5", TemplateTraits.OpenThought | TemplateTraits.DropsThoughts)]
+    public async Task It_ends_on_each_family_with_its_kind_of_template(string family, TemplateTraits traits)
+    {
+        Directory.CreateDirectory(_folder["model"]);
+        foreach (var file in Directory.GetFiles(TestData.Path($"families/{family}")))
+            File.Copy(file, _folder[$"model/{Path.GetFileName(file)}"]);
+        _folder.Write("model/chat_template.jinja", traits.Source());
+        _folder.Write("few.jsonl", [.. File.ReadLines(_folder[Pairs()]).Take(30)]);
+        Assert.Contains("The result is ", await Succeed(["align", "--model", "model", "--data", "few.jsonl", "--out", "run",
+            .. SmallRun.Set("stages.Self-Judge.steps=2", "sampling.max_new_tokens=6", "evaluation.prompts=2")]));
+    }
+
     [Fact(Explicit = true)]
     public async Task A_planned_run_hands_over_a_model_that_remembers_its_form()
     {

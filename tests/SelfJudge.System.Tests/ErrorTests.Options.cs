@@ -39,12 +39,12 @@ public sealed partial class ErrorTests
     [InlineData("--out '': must not be empty", "train", "--recipe", "x", "--out", "")]
     [InlineData("--recipe '': must not be empty", "train", "--recipe", "")]
     [InlineData("prompts '': must not be empty", "submit", "", "--out", "x")]
-    [InlineData("tarin is not a command of 'selfjudge': known are demo, align, doctor, data, recipes, plan, jsft, train, runs, show, "
+    [InlineData("zebra is not a command of 'selfjudge': known are demo, align, doctor, data, recipes, plan, jsft, train, runs, show, "
         + "watch, cancel, resume, jobs, ui, generate, chat, serve, submit, results, convert, compare, evaluate, judge, score, reproduce, "
         + "cluster, silo, certificates, tokenize, detokenize, completion",
-        "tarin", "--recipe", "x")]
-    [InlineData("vali is not a command of 'selfjudge recipes': known are list, show, copy, validate, schema, explain",
-        "recipes", "vali", "x")]
+        "zebra", "--recipe", "x")]
+    [InlineData("zebra is not a command of 'selfjudge recipes': known are list, show, copy, validate, schema, explain",
+        "recipes", "zebra", "x")]
     [InlineData("--nonsense is not an option of 'selfjudge recipes validate': known are --set, --verbose", "recipes", "validate", "x",
         "--nonsense", "1")]
     [InlineData("two is more than 'selfjudge show' takes: put a text with spaces between quotes, or see 'selfjudge show --help'", "show",

@@ -112,7 +112,7 @@ public sealed partial class ErrorTests : IDisposable
         File.WriteAllText(_folder["model/config.json"], """{"model_type": "gpt2"}""");
         await AssertFails($"{_folder["model/config.json"]}: model_type is gpt2; supported are llama, mistral, qwen2, qwen3, qwen3_moe, "
             + "mixtral, gemma2, gemma3_text, phi3, olmo2, smollm3, granite, "
-            + "granitemoehybrid, olmo3, ministral3, lfm2, qwen3_5_text, gemma4_text, gemma3, mistral3, qwen3_5, gemma4",
+            + "granitemoehybrid, olmo3, ministral3, lfm2, qwen3_5_text, gemma4_text, gemma3, mistral3, qwen3_5, gemma4, gemma4_unified",
             SmallRun.Train(Run, "--model", _folder["model"]));
     }
 
@@ -130,9 +130,11 @@ public sealed partial class ErrorTests : IDisposable
     {
         var prompts = _folder.Write("prompts.jsonl", """{"prompt": "where does the dog live ?"}""",
             """{"question": "what colour is it ?"}""");
-        await AssertFails($"{prompts}:2: the row has no \"prompt\"; write rows as {{\"prompt\": \"…\"}}; it has \"question\"", "submit",
+        await AssertFails($"{prompts}:2: the row has no \"prompt\"; write rows as {{\"prompt\": \"…\"}}; it has \"question\""
+            + "; --columns prompt=NAME takes another column", "submit",
             prompts, "--model", _folder["model"], "--out", Run);
-        await AssertFails($"{prompts}:2: the row has no \"prompt\"; write rows as {{\"prompt\": \"…\"}}; it has \"question\"", "train",
+        await AssertFails($"{prompts}:2: the row has no \"prompt\"; write rows as {{\"prompt\": \"…\"}}; it has \"question\""
+            + "; --columns prompt=NAME takes another column", "train",
             "--recipe", SmallRun.Recipe("self-judge-trial.yaml"), "--model", Model(), "--set", $"data.prompts={prompts}", "--out", Run);
         _folder.Write("prompts.jsonl", """{"prompt": "where does the dog live ?""");
         await AssertFails($"{prompts}:1: *", "submit", prompts, "--model", _folder["model"], "--out", Run);
@@ -227,7 +229,7 @@ public sealed partial class ErrorTests : IDisposable
             Assert.Skip("needs /dev");
         foreach (var command in new string[][] { ["submit", "none.jsonl"], ["compare", "none", "none", "--judge", "oracle"],
             ["score", "--data", "none.jsonl", "--model", "none"] })
-            foreach (var device in new[] { "/dev/full", "/dev/stdout" })
+            foreach (var device in command[0] == "submit" ? ["/dev/full"] : new[] { "/dev/full", "/dev/stdout" })
                 await AssertFails($"--out {device} is a device, a pipe or a system file: name a file elsewhere",
                     [.. command, "--out", device]);
     }

@@ -45,9 +45,30 @@ public sealed class GraderTests : IDisposable
         await Succeed([.. submit, "--grader", "exact:key", "--out", "graded.jsonl"]);
         Assert.Equal(plain.Select(Loser), Lines("graded.jsonl").Select(line => (string)line["answer"]!));
         Assert.All(Lines("graded.jsonl"), line => Assert.Equal(1, (double)line["completions"]![(int)line["winner"]!]!["score"]!));
-        Assert.Contains("name another file", (await _folder.Client([.. submit, "--grader", "exact:id", "--out", "graded.jsonl"])).Errors);
+        Assert.Contains("name another file", (await _folder.Client([.. submit, "--grader", "regex:a", "--out", "graded.jsonl"])).Errors);
         await Succeed("compare", "graded.jsonl", "plain.jsonl", "--prompts", "keyed.jsonl", "--grader", "exact:key", "--out", "c.jsonl");
         Assert.Equal(["a", "a", "a", "a"], Lines("c.jsonl").SkipLast(1).Select(line => (string)line["winner"]!));
+    }
+
+    [Fact]
+    public async Task Trouble_with_a_reward_shows_early()
+    {
+        Assert.Contains("tell the answers apart in 0 of 3 rows", await Succeed("data", "inspect", "--data", Prompts(400), "--model",
+            TestData.Path("llama"), "--grader", "exact", "--max-new-tokens", "4"));
+        Assert.Contains("have had the same score", $"{await _folder.Client(Train("equal", "--grader", "exact", "--set", "stages.0.steps=5"))}");
+        File.AppendAllLines(_folder["prompts.jsonl"], ["""{"prompt": "Say no more."}"""]);
+        Assert.Contains("Say no more.", (await _folder.Client(Train("run", "--grader", "exact"))).Errors);
+        Assert.False(Directory.Exists(_folder["run"]));
+    }
+
+    [Fact]
+    public async Task A_comparison_counts_no_score_apart_from_ties()
+    {
+        foreach (var side in "ab")
+            _folder.Write($"{side}.jsonl", Enumerable.Range(0, 2).Select(i => $$"""{"prompt": "{{i}}?", "answer": "{{side}}"}"""));
+        _folder.Write("keys.jsonl", """{"prompt": "0?", "key": "a"}""", """{"prompt": "1?", "key": null}""");
+        await Succeed("compare", "a.jsonl", "b.jsonl", "--prompts", "keys.jsonl", "--grader", "exact:key", "--out", "c.jsonl");
+        Assert.Equal(["a", null], Lines("c.jsonl").SkipLast(1).Select(line => (string?)line["winner"]));
     }
 
     [Theory(Explicit = true)]

@@ -30,6 +30,9 @@ internal sealed class HubServer(WebApplication app) : IAsyncDisposable
     /// <summary>Whether the hashes of large files are asterisks, as for those without access.</summary>
     public bool MasksHashes { get; set; }
 
+    /// <summary>Whether a revision lists names alone, as on some mirrors.</summary>
+    public bool IsMirror { get; set; }
+
     public string Address => app.Urls.First();
 
     public static async Task<HubServer> Start()
@@ -39,7 +42,7 @@ internal sealed class HubServer(WebApplication app) : IAsyncDisposable
         builder.WebHost.UseUrls("http://127.0.0.1:0", "http://127.0.0.1:0");
         var built = builder.Build();
         var server = new HubServer(built);
-        built.MapGet("/{**path}", server.Answer);
+        built.MapMethods("/{**path}", ["GET", "HEAD"], server.Answer);
         foreach (var file in Directory.GetFiles(TestData.Path("llama")))
             server.Files[$"org/llama/{Path.GetFileName(file)}"] = File.ReadAllBytes(file);
         await built.StartAsync();
@@ -49,6 +52,9 @@ internal sealed class HubServer(WebApplication app) : IAsyncDisposable
     public ValueTask DisposeAsync() => app.DisposeAsync();
 
     private static bool IsLarge(string name) => name.EndsWith(".safetensors", StringComparison.Ordinal);
+
+    private static string BlobOf(byte[] file) => Convert.ToHexStringLower(CryptographicOperations.HashData(HashAlgorithmName.SHA1,
+        (byte[])[.. Encoding.ASCII.GetBytes($"blob {file.Length}\0"), .. file]));
 
     private string HashOf(byte[] file) => MasksHashes ? new string('*', 64) : Convert.ToHexStringLower(SHA256.HashData(file));
 
@@ -63,11 +69,18 @@ internal sealed class HubServer(WebApplication app) : IAsyncDisposable
         }
         var resolved = path.Replace($"/resolve/{Commit}", "", StringComparison.Ordinal)
             .Replace($"/resolve/{OtherCommit}", "@other", StringComparison.Ordinal);
+        if (HttpMethods.IsHead(request.Method) && Files[resolved] is var file)
+        {
+            request.HttpContext.Response.Headers["X-Linked-Etag"] = $"\"{(IsLarge(path) ? HashOf(file) : BlobOf(file))}\"";
+            request.HttpContext.Response.Headers["X-Linked-Size"] = $"{file.Length}";
+        }
         return path.Split('/') switch
         {
             ["api", var kind, var owner, var name, "revision", "main" or Commit] =>
                 List($"{(kind == "models" ? "" : "datasets/")}{owner}/{name}/", Commit),
             ["api", _, var owner, var name, "revision", ..] => List($"{owner}/{name}@other/", OtherCommit),
+            ["api", _, "org", "llama", "tree", Commit] => Results.Json(Files.Select(f =>
+                new { type = "file", path = Path.GetFileName(f.Key), size = f.Value.Length, oid = BlobOf(f.Value) })),
             ["small", .. var name] => Results.Bytes(Files[string.Join('/', name)]),
             ["storage", .. var name] => Results.Bytes(Stored(Files[string.Join('/', name)]), enableRangeProcessing: true),
             _ => Results.Redirect(IsLarge(path) ? $"{app.Urls.Last()}/storage/{resolved}" : $"/small/{resolved}"),
@@ -80,10 +93,9 @@ internal sealed class HubServer(WebApplication app) : IAsyncDisposable
         {
             rfilename = f.Key[prefix.Length..],
             size = f.Value.Length,
-            blobId = Convert.ToHexStringLower(CryptographicOperations.HashData(HashAlgorithmName.SHA1,
-                (byte[])[.. Encoding.ASCII.GetBytes($"blob {f.Value.Length}\0"), .. f.Value])),
+            blobId = BlobOf(f.Value),
             lfs = IsLarge(f.Key) ? new { sha256 = HashOf(f.Value) } : null,
-        }).ToList();
+        }).Select(entry => IsMirror ? new { entry.rfilename } : (object)entry).ToList();
         return siblings.Count == 0 ? Results.Unauthorized() : Results.Json(new { sha = commit, siblings });
     }
 }

@@ -1,13 +1,16 @@
 using System.IO.MemoryMappedFiles;
-using SelfJudge.Modeling.Native;
+using System.Runtime.InteropServices;
 
 namespace SelfJudge.Modeling.Files;
 
 /// <summary>A file that is read through a memory map. Its spans are valid until it is disposed.</summary>
-internal sealed unsafe class MappedFile : IDisposable
+internal sealed unsafe partial class MappedFile : IDisposable
 {
     // A model that is copied out of its file would otherwise count twice in the process's memory.
     private const long MostResident = 64 << 20;
+
+    // MADV_DONTNEED of madvise(2). The pages come back if they are read again.
+    private const int NotNeeded = 4;
 
     private readonly MemoryMappedFile _file;
     private readonly MemoryMappedViewAccessor _view;
@@ -30,8 +33,8 @@ internal sealed unsafe class MappedFile : IDisposable
         ObjectDisposedException.ThrowIf(_start == null, this);
         ArgumentOutOfRangeException.ThrowIfNegative(first);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(first, Length - count);
-        if (Interlocked.Add(ref _read, count) % MostResident < count)
-            NativeHeap.DropMapped((nint)_start, Length);
+        if (Interlocked.Add(ref _read, count) % MostResident < count && OperatingSystem.IsLinux())
+            _ = Advise((nint)_start, (nuint)Length, NotNeeded);
         return new(_start + _view.PointerOffset + first, count);
     }
 
@@ -43,4 +46,7 @@ internal sealed unsafe class MappedFile : IDisposable
         _view.Dispose();
         _file.Dispose();
     }
+
+    [LibraryImport("libc", EntryPoint = "madvise")]
+    private static partial int Advise(nint start, nuint bytes, int advice);
 }

@@ -13,8 +13,8 @@ internal static partial class NativeHeap
     private const int TrimThreshold = -1, TopPad = -2, MapThreshold = -3;
     private const int Never = -1;
 
-    // MADV_HUGEPAGE and MADV_DONTNEED of madvise(2).
-    private const int HugePageAdvice = 14, NotNeededAdvice = 4;
+    // MADV_HUGEPAGE of madvise(2).
+    private const int HugePageAdvice = 14;
 
     /// <summary>The bytes of a huge page.</summary>
     public const long HugePage = 2 << 20;
@@ -41,13 +41,6 @@ internal static partial class NativeHeap
         long first = (start + HugePage - 1) / HugePage * HugePage, end = (start + bytes) / HugePage * HugePage;
         if (end > first && OperatingSystem.IsLinux())
             _ = Advise((nint)first, (nuint)(end - first), HugePageAdvice);
-    }
-
-    /// <summary>Takes the pages of a mapped file out of this process's memory. They come back if they are read again.</summary>
-    public static void DropMapped(nint start, long bytes)
-    {
-        if (OperatingSystem.IsLinux())
-            _ = Advise(start, (nuint)bytes, NotNeededAdvice);
     }
 
     /// <summary>Returns all that is free to the system.</summary>

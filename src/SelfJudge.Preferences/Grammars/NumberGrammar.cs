@@ -10,12 +10,14 @@ internal sealed class NumberGrammar(GrammarBuilder nodes, GrammarNode next)
     // Larger whole numbers lose digits in JavaScript.
     private const long Largest = (1L << 53) - 1;
 
+    private static readonly string[] Bounds = ["minimum", "exclusiveMinimum", "maximum", "exclusiveMaximum"];
+
     private readonly Dictionary<(string, string), GrammarNode> _ranges = [];
     private int _decimals;
 
     public GrammarNode Of(Schema schema, bool isWhole)
     {
-        double?[] bounds = [.. new[] { "minimum", "exclusiveMinimum", "maximum", "exclusiveMaximum" }.Select(k => schema[k]?.GetDouble())];
+        double?[] bounds = [.. Bounds.Select(k => schema[k]?.GetDouble())];
         var step = schema["multipleOf"]?.GetDecimal();
         if (!isWhole && step is null && bounds.All(bound => bound is null))
             return Any();

@@ -35,7 +35,7 @@ public sealed partial class JinjaTemplate(string name, string source) : IDialogu
     internal bool? Thinking { get; private init; }
 
     /// <summary>Whether answers are learned by <see cref="RenderTaught"/>, as they are from revision 4 on.</summary>
-    internal bool TeachesAsAsked { get; private init; } = true;
+    internal bool TeachesAsAsked { get; private init; }
 
     private ThoughtMarks? Thoughts => ThoughtMarks.Of(this);
 

@@ -34,8 +34,8 @@ public sealed class AddressGraderTests
             var isGood = asked.Contains("\ngood\n", StringComparison.Ordinal);
             var content = (asked.Contains("Polite?", StringComparison.Ordinal), asked.Contains("Depth", StringComparison.Ordinal)) switch
             {
-                _ when asked.Contains("\nodd\n", StringComparison.Ordinal) => "Not sure.",
-                (true, false) => isGood ? "<think>no</think> **Yes**, it is." : "no",
+                _ when asked.Contains("\nodd\n", StringComparison.Ordinal) => "No doubt: 1 of its parts is fine.",
+                (true, false) => isGood ? "<think>no</think> No doubt.\nVerdict: **Yes**" : "no",
                 (false, true) => isGood ? "Score: 8/10" : "1",
                 _ => "both at once",
             };

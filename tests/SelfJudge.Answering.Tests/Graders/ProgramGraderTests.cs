@@ -31,6 +31,16 @@ public sealed class ProgramGraderTests : IDisposable
     }
 
     [Theory]
+    [InlineData("pooled", 18.0)]
+    [InlineData("decorated", 2.0)]
+    [InlineData("not_a_number", null)]
+    public async Task A_function_runs_however_its_module_is_written(string function, double? score)
+    {
+        using var grader = Function(function);
+        Assert.Equal([score], await grader.Ask("""{"prompt": "q"}""", "<think>a</think>bc"));
+    }
+
+    [Theory]
     [InlineData("exit 7", "ended with exit code 7")]
     [InlineData("echo hello", "answered 'hello', where {")]
     [InlineData("""echo '{"scores": [1]}'""", "gave 1 scores for 2 completions")]
@@ -87,7 +97,6 @@ public sealed class ProgramGraderTests : IDisposable
     [Theory]
     [InlineData("absent", "has no function absent")]
     [InlineData("texts", "missing 1 required positional argument: 'bonus'")]
-    [InlineData("not_a_number", "give a finite number")]
     public async Task A_function_that_fails_is_quoted(string function, string problem)
     {
         using var grader = Function(function);
@@ -114,6 +123,16 @@ public sealed class ProgramGraderTests : IDisposable
                 return [ONE, None]
             def by_ids(completion_ids, **kwargs):
                 return [float(len(ids)) for ids in completion_ids]
+            import argparse, functools, concurrent.futures
+            argparse.ArgumentParser().parse_args()
+            def size(text):
+                return len(text)
+            def pooled(completions, **kwargs):
+                with concurrent.futures.ProcessPoolExecutor(1) as pool:
+                    return list(pool.map(size, completions))
+            def answers(completion_answers):
+                return map(len, completion_answers)
+            decorated = functools.wraps(answers)(lambda **given: answers(**given))
             def not_a_number(completions, **kwargs):
                 return [float("nan")] * len(completions)
             """);

@@ -47,6 +47,16 @@ public sealed partial class HubCacheTests : IAsyncLifetime
         Assert.Empty(_hub.Requests);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_mirror_that_lists_only_names_is_asked_for_its_tree_or_its_headers(bool hasTree)
+    {
+        _hub.IsMirror = true;
+        _hub.Refusal = path => !hasTree && path.Contains("/tree/", StringComparison.Ordinal) ? (404, []) : null;
+        Assert.Equal(_hub.Files[Weights], File.ReadAllBytes(Path.Combine(await Model("org/llama"), "model.safetensors")));
+    }
+
     [Fact]
     public async Task One_GGUF_file_of_many_is_downloaded_and_a_wrong_name_lists_them()
     {

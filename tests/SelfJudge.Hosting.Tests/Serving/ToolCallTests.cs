@@ -133,7 +133,7 @@ public sealed class ToolCallTests(ToolCallTests.Served served) : IClassFixture<T
         using var agent = new FunctionInvokingChatClient(services.GetRequiredService<IChatClient>()) { MaximumIterationsPerRequest = 1 };
         var days = new List<DateOnly>();
         var response = await agent.GetResponseAsync<DayOfWeek>("go",
-            new() { Tools = [AIFunctionFactory.Create((DateOnly d) => days.Add(d), "f")], ToolMode = ChatToolMode.RequireAny, Seed = 1 });
+            new ChatOptions { Tools = [AIFunctionFactory.Create((DateOnly d) => days.Add(d), "f")], ToolMode = ChatToolMode.RequireAny, Seed = 1 });
         Assert.Single(days);
         Assert.Contains($"\"{response.Result}\"", response.Text);
     }

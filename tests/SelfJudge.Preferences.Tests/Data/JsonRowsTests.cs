@@ -140,7 +140,7 @@ public sealed class JsonRowsTests : IDisposable
         static IEnumerable<string> Endless()
         {
             for (var i = 0; ; i++)
-                yield return i == 3 ? """{"prompt": [{"role": "tool", "content": ""}], "chosen": "a", "rejected": "b"}""" : "{}";
+                yield return i == 3 ? """{"prompt": [{"role": "cook", "content": ""}], "chosen": "a", "rejected": "b"}""" : "{}";
         }
         var file = Path.Combine(_folder, "bad.jsonl");
         File.WriteAllLines(file, Endless().Take(5000));
@@ -148,7 +148,7 @@ public sealed class JsonRowsTests : IDisposable
         var message = Assert.Throws<DataException>(() => PreferenceFiles.ReadPairs(file, 0, report, maxMalformed: 0.1)).Message;
         Assert.StartsWith($"{file}:1: the row has no known layout: it is empty. The known layouts are ", message, StringComparison.Ordinal);
         Assert.EndsWith(" (the first of 1000 malformed rows among 1000 read so far, where reading stopped; data.max_malformed allows a "
-            + $"share of 0.1)\nand {file}:4: unknown role 'tool': a turn is of system, user or assistant", message,
+            + $"share of 0.1)\nand {file}:4: unknown role 'cook': a turn is of system, user or assistant", message,
             StringComparison.Ordinal);
         Assert.Equal(1000, report.Read);
         // Where none may be, at the first.

@@ -59,7 +59,7 @@ public sealed class UsersFilesTests : IDisposable
     public void An_answer_of_weight_0_is_context_and_other_keys_are_named()
     {
         var example = Read("""
-            {"messages":[{"role":"user","content":"q"},{"role":"assistant","content":"bad","weight":0},{"role":"user","content":"r"},{"role":"assistant","content":"good","tool_calls":[1]},{"role":"user","content":"s"},{"role":"assistant","content":"bad","train":false}]}
+            {"messages":[{"role":"user","content":"q"},{"role":"assistant","content":"bad","weight":0},{"role":"user","content":"r"},{"role":"assistant","content":"good","thinking":"hm"},{"role":"user","content":"s"},{"role":"assistant","content":"bad","train":false}]}
             """)[0];
         foreach (var template in new IDialogueTemplate[]
             { DialogueTemplate.Plain, new JinjaTemplate("t", "{% for m in messages %}{{ m.content }}{% endfor %}") })
@@ -68,7 +68,7 @@ public sealed class UsersFilesTests : IDisposable
             Assert.Equal("good", string.Concat(parts.Where(p => p.IsLearned).Select(p => p.Text)));
             Assert.Contains("bad", string.Concat(parts.Select(p => p.Text)));
         }
-        Assert.EndsWith("the key \"tool_calls\" of turns is not read", Assert.Single(_report.Notes));
+        Assert.EndsWith("the key \"thinking\" of turns is not read", Assert.Single(_report.Notes));
     }
 
     [Theory]
