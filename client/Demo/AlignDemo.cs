@@ -93,7 +93,7 @@ internal sealed class AlignDemo(DemoFolder folder, AlignDemoPlan plan)
     private List<Question> Questions(ExerciseMaker maker, int count, string purpose) =>
         [.. maker.Make(count, folder.SeedOf(purpose), ExerciseKinds.Brief).Select(e => e.Question)];
 
-    // So many that none comes twice, though a run holds a tenth out.
+    // Enough for none to come twice, although a run holds a tenth out.
     private List<Exercise> Edited(ExerciseMaker maker, int count, string phase)
     {
         var all = count + count / (HeldOutEvery - 1) + 1;

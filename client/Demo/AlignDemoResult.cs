@@ -29,7 +29,7 @@ internal sealed record AlignDemoRow
     public required string Model { get; init; }
     public required string Folder { get; init; }
 
-    /// <summary>Of one sampled answer.</summary>
+    /// <summary>The share for a single sampled answer.</summary>
     public required double Single { get; init; }
 
     /// <summary>Over one answer of the control.</summary>

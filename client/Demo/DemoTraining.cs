@@ -5,7 +5,7 @@ namespace SelfJudge.Client.Demo;
 
 /// <summary>A model of the demo.</summary>
 /// <param name="Name">Its phase, which names its run's folder and its answers.</param>
-/// <param name="Seconds">That it took to make it from the model before, sampling included.</param>
+/// <param name="Seconds">The time taken to make it from the previous model, sampling included.</param>
 internal sealed record DemoModel(string Name, string Folder, double Seconds, bool IsJudge = false);
 
 /// <summary>The stages of <c>demo --model</c>, in order. All their data is made of the model's own answers.</summary>
@@ -71,7 +71,7 @@ internal sealed class DemoTraining(DemoFolder folder, ExerciseMaker maker)
             IsJudge: true);
     }
 
-    // So many that none comes twice, though a run holds a tenth out.
+    // Enough for none to come twice, although a run holds a tenth out.
     private IReadOnlyList<Exercise> Exercises(string phase, string name, int? steps = null)
     {
         var stage = Plan.StageOf(name);

@@ -60,7 +60,7 @@ internal static class RemoteRun
                     + $"{silence.Message}");
             await Task.Delay(CheckPeriod);
         }
-        // Whoever ends in order takes its address along.
+        // A process that exits cleanly deletes its address file.
         return File.Exists(folder.Address)
             ? throw new UserError($"the process that executed run {folder.Name} is gone; 'resume {folder.Path}' continues it")
             : RunSummary.Read(folder);

@@ -113,7 +113,7 @@ internal sealed record ClusterAddress(IPEndPoint? Gateway, ClusterStore? Store, 
             && rest.Split('/') is [var address, var id] && Options.ParseAddress(address) is { } server && ClusterStore.IsClusterId(id)
             ? (open(server), id) : null;
 
-    /// <summary>As it is written to files, which need not be ours: reading one looks up no names.</summary>
+    /// <summary>The form that files store. Reading it looks up no host names, because the file may be a stranger's.</summary>
     private sealed class InFiles : JsonConverter<ClusterAddress>
     {
         public override ClusterAddress Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)

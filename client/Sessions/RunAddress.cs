@@ -23,7 +23,7 @@ internal sealed record RunAddress(string RunId, int ProcessId, ClusterAddress? C
         RespectRequiredConstructorParameters = true
     };
 
-    /// <summary>That this process has a folder in hand, before it has a silo.</summary>
+    /// <summary>Records that this process holds a folder, before it has a silo.</summary>
     public static RunAddress Starting(RunFolder folder) => new(folder.Id, Environment.ProcessId, null, "");
 
     public void Write(RunFolder folder) =>

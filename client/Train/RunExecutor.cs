@@ -70,7 +70,7 @@ internal static class RunExecutor
     public static async Task<int> Follow(IRunGrain run, RunFolder folder, Func<Task<RunStatus>> ask, CancellationToken cancellation) =>
         await Tell(run, folder, await RunView.Follow(ask, cancellation));
 
-    /// <summary>After which step a run stopped. One that waited for a silo was at none.</summary>
+    /// <summary>The step after which a run stopped. A run that waited for a silo has none.</summary>
     public static string Reached(RunStatus status) => status.Stage.Length == 0 ? "" : $" after step {status.Step} of {status.Stage}";
 
     private static void OfferLabels(Uri page)

@@ -132,7 +132,7 @@ public sealed class ClusterCertificates : Credentials
         }
     }
 
-    // The cluster's authority alone counts, and none of those that the system trusts. Whoever is to be kept out gets no new certificate.
+    // Only the cluster's authority is trusted, not the system's. Certificates are never revoked.
     private X509ChainPolicy Trust()
     {
         var policy = new X509ChainPolicy

@@ -9,7 +9,7 @@ namespace SelfJudge.Abstractions;
 /// <summary>What silos and their clients show each other whenever one connects to another, before a call passes.</summary>
 public abstract class Credentials
 {
-    /// <summary>What they are, to who reads of somebody without them.</summary>
+    /// <summary>Their name in a refusal.</summary>
     public abstract string Called { get; }
 
     /// <summary>Has a client use them.</summary>
@@ -25,7 +25,7 @@ public abstract class Credentials
 
     /// <summary>Makes sure that a silo listens somewhere, and that it and we take each other's.</summary>
     /// <exception cref="SocketException">Nobody listens there.</exception>
-    /// <exception cref="AuthenticationException">Whoever listens there shows others, or refuses ours.</exception>
+    /// <exception cref="AuthenticationException">The listener shows other credentials, or refuses ours.</exception>
     public Task Try(IPEndPoint silo, CancellationToken cancellation) => Try(silo, _ => Task.CompletedTask, cancellation);
 
     /// <summary>The same, and then <paramref name="talk"/> has the connection.</summary>

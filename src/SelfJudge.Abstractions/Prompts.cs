@@ -46,7 +46,7 @@ public sealed record PromptRequest
     [Id(8)]
     public required SamplingOptions Sampling { get; init; }
 
-    /// <summary>Of this prompt in this round; the completions' seeds and the bracket's derive from it.</summary>
+    /// <summary>The prompt's seed in this round. The seeds of its completions and its bracket derive from it.</summary>
     [Id(9)]
     public required ulong Seed { get; init; }
 
@@ -138,7 +138,7 @@ public sealed record TripletRequest(
     [property: Id(5)] int? MaxStaleness,
     [property: Id(6)] bool RequireAgreement = false)
 {
-    /// <summary>So many prompts at the beginning of the batch also hand over all their samples and their bracket, for the run's
+    /// <summary>This number of a step's first prompts also hand over all their samples and their bracket, for the run's
     /// report.</summary>
     [Id(8)]
     public int ShownPrompts { get; init; }
@@ -233,7 +233,7 @@ public sealed record TripletBatch
     [Id(1)]
     public required string Stage { get; init; }
 
-    /// <summary>Of the trainer that asked for it. A run begun anew under the same path has another one.</summary>
+    /// <summary>The epoch of the trainer that asked for it. A run begun anew under the same path has another one.</summary>
     [Id(11)]
     public required long Epoch { get; init; }
 
@@ -254,7 +254,7 @@ public sealed record TripletBatch
     [Id(6)]
     public required int Identical { get; init; }
 
-    /// <summary>Of every match that was judged, for the judge's health.</summary>
+    /// <summary>The verdict of every judged match, from which the judge's health is computed.</summary>
     [Id(7)]
     public required IReadOnlyList<Preferences.Judging.Verdict> Verdicts { get; init; }
 

@@ -12,7 +12,7 @@ public sealed record StageSummary
     [Id(1)]
     public required double Seconds { get; init; }
 
-    /// <summary>That passed through a model in any role: trained, sampled, judged.</summary>
+    /// <summary>The tokens that were trained, sampled or judged.</summary>
     [Id(2)]
     public required long Tokens { get; init; }
 
@@ -45,7 +45,7 @@ public sealed record StageSummary
     [Id(10)]
     public IReadOnlyDictionary<string, double>? JudgeCheck { get; init; }
 
-    /// <summary>After which of its steps the model was as it left it; null where an earlier version of this program made the
+    /// <summary>The step whose weights were saved; null if an earlier version of this program made the
     /// stage.</summary>
     [Id(11)]
     public int? ModelStep { get; init; }

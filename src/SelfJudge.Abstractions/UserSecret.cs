@@ -7,7 +7,7 @@ using Microsoft.AspNetCore.Connections;
 namespace SelfJudge.Abstractions;
 
 /// <summary>
-/// What silos and clients of one user of a machine have in common: a secret in a file that he alone can read. Whoever opens a connection to
+/// The secret that one user's silos and clients share, in a file that only this user can read. A process that opens a connection to
 /// a silo proves that he has it, and the silo proves the same, before a call passes. The secret itself is never sent, so that nothing is
 /// gained by waiting at the port of a silo that has ended.
 /// </summary>
@@ -18,7 +18,7 @@ public sealed class UserSecret : Credentials
     // Beyond its owner nobody reads or writes it.
     private const UnixFileMode Owners = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
-    // Whoever has nothing to prove does not hold a connection for longer.
+    // A connection that has not authenticated is closed after this time.
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
 
     private static readonly byte[] Refusal = new byte[Size];
@@ -65,7 +65,7 @@ public sealed class UserSecret : Credentials
 
     public override string Called => "this user's secret";
 
-    // Whoever is this user may start a silo too.
+    // Any process of this user may also start a silo.
     public override void Demand(IConnectionBuilder connections, bool ofSilos, Action<EndPoint?> refused) =>
         connections.Use(next => async connection =>
         {

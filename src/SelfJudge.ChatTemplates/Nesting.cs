@@ -8,7 +8,7 @@ namespace SelfJudge.ChatTemplates;
 /// </summary>
 internal readonly ref struct Nesting(int outer)
 {
-    /// <summary>So many fit on a stack of 1 MB even in unoptimized code. Published templates need a few dozen.</summary>
+    /// <summary>This many levels fit on a stack of 1 MB even in unoptimized code. Published templates need a few dozen.</summary>
     public const int Limit = 500;
 
     [ThreadStatic]

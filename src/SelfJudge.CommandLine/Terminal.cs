@@ -36,7 +36,7 @@ public static class Terminal
     /// <summary>The terminal is no more: what is meant for it goes nowhere from now on, and is no error.</summary>
     internal static void HangUp() => _isGone = true;
 
-    /// <summary>Whoever draws hides the cursor meanwhile.</summary>
+    /// <summary>A live display hides the cursor while it draws.</summary>
     internal static void ShowCursor()
     {
         if (!Console.IsOutputRedirected)

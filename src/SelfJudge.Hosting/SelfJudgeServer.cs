@@ -26,16 +26,16 @@ namespace SelfJudge.Hosting;
 /// <summary>A silo process: model host, grains, dashboard, health and metrics.</summary>
 public sealed class SelfJudgeServer : IAsyncDisposable
 {
-    // When a silo comes or goes, the stream's queue may move and lose what it has. A step then waits for so long.
+    // When a silo comes or goes, the stream's queue may move and lose its contents. A step then waits this long.
     private static readonly TimeSpan ResendPeriod = TimeSpan.FromSeconds(3);
 
-    // For so long the grains of a silo that is told to end may finish what they are at. Whoever asks for them on another waits.
+    // How long the grains of a stopping silo may take to finish their calls. Callers on other silos wait meanwhile.
     private static readonly TimeSpan DrainTime = TimeSpan.FromSeconds(3);
 
     // Whatever is still waited for then, such as a batch of which some prompts never come, goes with the silo.
     private static readonly TimeSpan OrderedEnd = TimeSpan.FromSeconds(10);
 
-    /// <summary>A silo that others can replace ends within so long of being told to, in order or not.</summary>
+    /// <summary>The longest time that a replaceable silo takes to end, cleanly or not.</summary>
     public static readonly TimeSpan LongestEnd = TimeSpan.FromSeconds(20);
 
     private readonly WebApplication _app;

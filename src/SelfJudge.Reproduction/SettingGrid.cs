@@ -11,7 +11,7 @@ namespace SelfJudge.Reproduction;
 public sealed record SettingGrid(string Recipe, IReadOnlyList<string> Stages, IReadOnlyList<double> LearningRates,
     IReadOnlyList<double> Betas, GridMetric Metric = GridMetric.Gold)
 {
-    /// <summary>Of the likelihood beside judge or reward, by the unit that the recipe has; empty where it is not tried.</summary>
+    /// <summary>The weights of the likelihood prior, in the recipe's unit; empty if no prior is tried.</summary>
     public IReadOnlyList<double> PriorWeights { get; init; } = [];
 
     private static readonly double[] PreferenceRates = [5e-5, 1e-4, 2e-4, 4e-4, 8e-4], PreferenceBetas = [0.1, 0.3],

@@ -80,7 +80,7 @@ internal sealed class LayoutRules(Draft draft, CounterRandom random, bool keepsS
             "[Wrap|Put|Format] @all in JSON[ format|].",
         "in JSON format", "Return valid JSON, with nothing around it.");
 
-    // So many parts. The miss has one more or fewer, or no such layout at all.
+    // A given number of parts. The miss has one more or fewer, or no such layout at all.
     private Rule Counted(Instruction instruction, int n, string divider, Func<string, int, string> part, params string[] wordings)
     {
         Func<string, string> Laid(int count) => t => string.Join(divider, Groups(t, count).Select(part));

@@ -33,7 +33,7 @@ internal sealed class BatchExecution(string id, string input, BatchPlan plan, Ba
 
     public BatchProgress Progress { get; private set; } = before;
 
-    /// <summary>Of the first results, which are enough to know the judge.</summary>
+    /// <summary>It covers only the first results, which are enough to know the judge.</summary>
     public AnswerTally Tally { get; init; } = new();
 
     /// <summary>Describes the silos that have just left the cluster.</summary>

@@ -125,7 +125,7 @@ internal static class LocalCluster
         else
             Directory.CreateDirectory(Folder, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
         var held = TryLock();
-        // Whoever looks whether the cluster is up holds the lock for an instant.
+        // Checking whether the cluster is up holds the lock for an instant.
         for (var attempt = 0; held is null && attempt < 10; attempt++)
         {
             await Task.Delay(TimeSpan.FromMilliseconds(20), time);

@@ -10,7 +10,7 @@ internal static class PostgresSchema
 {
     public const string Name = "selfjudge";
 
-    // Whoever comes first makes the tables, and others who come at the same time wait.
+    // The first silo makes the tables, and others that start at the same time wait.
     private const string Tables = $"""
         SELECT pg_advisory_xact_lock(hashtext('{Name}'));
         CREATE SCHEMA IF NOT EXISTS {Name};
@@ -64,7 +64,7 @@ internal static class PostgresSchema
         FROM Clusters LEFT JOIN Silos ON Cluster = Id
         """;
 
-    // Whoever changes a cluster's silos knows all of them: by the version, of which each is taken once.
+    // A membership change succeeds only on the current version.
     private const string NextVersion = "UPDATE Clusters SET Version = Version + 1 WHERE Id = @DeploymentId AND Version = @Version";
 
     private static readonly Dictionary<string, string> Queries = new()

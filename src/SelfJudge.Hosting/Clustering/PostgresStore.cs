@@ -17,7 +17,7 @@ public sealed record PostgresStore(DnsEndPoint Server) : ClusterStore(Server)
 {
     private const string Invariant = "Npgsql";
 
-    // A server takes a hundred connections unless it is told otherwise. One that hangs is given up before whoever asked is.
+    // A server takes a hundred connections by default. A connection that hangs times out before its caller does.
     private const int Connections = 10, Patience = 10;
 
     // How the codes of errors begin by which it says that it ends, or has not quite begun.

@@ -9,13 +9,13 @@ internal sealed partial class StoreWatch(ClusterStore store, TimeProvider time, 
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
 
-    // What was asked of it while it was away fails for so long after its return.
+    // Requests that were made during an outage keep failing for this long after it.
     private static readonly TimeSpan Aftermath = TimeSpan.FromSeconds(10);
 
     // Whatever else asks it gives up after five seconds or more, and says so.
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
 
-    // For so long a message is held back, to see whether the store is its cause.
+    // A message is held back for this long, to see whether the store is its cause.
     private static readonly TimeSpan Glance = TimeSpan.FromMilliseconds(300);
 
     private readonly StoreProbe _probe = new(store);

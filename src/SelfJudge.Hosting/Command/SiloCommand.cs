@@ -161,7 +161,7 @@ internal sealed class SiloCommand
         ? $"the {store.Product} at {store.Address} no longer lists this silo, which ends: start it again, and 'resume' its runs"
         : $"the first silo, at {options.Primary}, has ended, so this one ends too: start both again, and their jobs go on";
 
-    // Neither a long batch nor a store that is away is to hold up whoever replaces this silo.
+    // Neither a long computation nor an unreachable store may delay this silo's replacement.
     private static async Task EndInTime(ClusterStore? store, TimeProvider time)
     {
         using var probe = store is null ? null : new StoreProbe(store);

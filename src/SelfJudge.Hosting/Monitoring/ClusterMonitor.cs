@@ -9,7 +9,7 @@ internal sealed class ClusterMonitor(IServiceProvider services, IClusterMembersh
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1), SharedFor = TimeSpan.FromSeconds(0.5);
 
-    // A busy silo may be late once. Its last report stands for so long.
+    // A busy silo may be late once, so its last report stays valid for this long.
     private static readonly TimeSpan Grace = TimeSpan.FromSeconds(2.5);
 
     private readonly Lock _lock = new();

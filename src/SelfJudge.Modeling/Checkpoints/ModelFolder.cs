@@ -64,7 +64,7 @@ public static class ModelFolder
         CheckSeal(folder);
     }
 
-    /// <summary>Of a folder that a run wrote, checks that its weights are what it wrote; its small files are its user's to edit.</summary>
+    /// <summary>Checks that a folder has the weights that a run wrote there. The user may edit its small files.</summary>
     /// <exception cref="CheckpointException">They have changed.</exception>
     internal static void CheckSeal(string folder)
     {

@@ -61,7 +61,7 @@ public sealed class CheckpointStore(string folder, int keep)
             _claim = $"{epoch} {Guid.NewGuid():N}";
         }
         while (!TryWrite(EpochPath, file => file.Write(Encoding.UTF8.GetBytes(_claim))));
-        // In this order: whoever loses the file that it is just writing finds out why.
+        // This order lets an earlier trainer find out why the file that it is writing has gone.
         AtomicFolder.Clean(folder);
         return epoch;
     }
@@ -74,7 +74,7 @@ public sealed class CheckpointStore(string folder, int keep)
     {
         do
         {
-            // Whoever takes over writes it anew in one rename: it is never away while the folder is there.
+            // A new trainer replaces the file in one rename, so it exists as long as the folder does.
             var claim = Claim()
                 ?? throw new CheckpointException($"{EpochPath} is gone: the folder was deleted or moved while the run was executed");
             if (claim != _claim)

@@ -25,7 +25,7 @@ internal sealed class WeightReader : IDisposable
         _layout = ParameterLayout.Of(config);
         _tensors = ModelFolder.OpenWeights(folder, config);
         _quantized = keepsQuantized ? _tensors.Quantized(config) : [];
-        // Whoever asks for bfloat16 gets float16 rounded to that.
+        // If bfloat16 is asked for, float16 is rounded to it.
         _halved = keepsHalves && (type == ScalarType.Float32 || !_tensors.HasFloat16) ? _tensors.Halved(config) : [];
     }
 

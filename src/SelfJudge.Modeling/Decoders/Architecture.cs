@@ -14,7 +14,7 @@ public sealed partial record Architecture
     /// <summary>What its classes are called by, before <c>ForCausalLM</c> and <c>ForSequenceClassification</c>.</summary>
     public required string ClassName { get; init; }
 
-    /// <summary>Families that compute the same: whoever continues a model as one of these leaves the other's class in place.</summary>
+    /// <summary>Families that compute the same. A checkpoint of one of them may name the other's class.</summary>
     public IReadOnlyList<string> KindredClasses { get; init; } = [];
 
     /// <summary>Whether queries, keys and values have biases.</summary>

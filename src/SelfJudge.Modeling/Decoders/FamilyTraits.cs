@@ -89,7 +89,7 @@ public sealed record RecurrentConfig(IReadOnlyList<bool> Layers, int Taps, Delta
 /// <param name="GlobalHeadDim">The size of a head in layers without a window.</param>
 /// <param name="GlobalKeyValueHeads">Their key and value heads.</param>
 /// <param name="GlobalKeysAreValues">Whether one projection gives both their keys and their values.</param>
-/// <param name="Layers">So many of the last layers have no keys and values of their own.</param>
+/// <param name="Layers">The number of last layers that have no keys and values of their own.</param>
 /// <param name="DoublesMlp">Whether those have an MLP of twice the size.</param>
 public sealed record KeySharing(int GlobalHeadDim, int GlobalKeyValueHeads, bool GlobalKeysAreValues, int Layers, bool DoublesMlp);
 

@@ -103,7 +103,7 @@ public sealed class KvCache(DecoderConfig config, Device device, IKernels kernel
             state.Dispose();
     }
 
-    /// <summary>So many blocks would take the memory of one sequence's recurrent state.</summary>
+    /// <summary>The size of one sequence's recurrent state, in blocks.</summary>
     internal static int StateBlocks(DecoderConfig config) =>
         config.Recurrent is null ? 0 : (int)Math.Ceiling((double)RecurrentState.BytesOf(config) / BytesOf(config, 1, BlockTokens));
 

@@ -25,7 +25,7 @@ public sealed record LoraConfig(int Rank, float Alpha, IReadOnlyList<string> Tar
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsOfTextPart { get; init; }
 
-    /// <summary>Of the modules that no pattern means.</summary>
+    /// <summary>The value for modules that match no pattern.</summary>
     public float Scale => ScaleBy(Rank, Alpha);
 
     /// <summary>Whether a projection of a layer is adapted.</summary>

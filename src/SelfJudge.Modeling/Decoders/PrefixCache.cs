@@ -193,7 +193,7 @@ public sealed class PrefixCache : IDisposable
 }
 
 /// <summary>What a <see cref="PrefixCache"/> has of a sequence.</summary>
-/// <param name="Held">So many of its first tokens need not be computed; never all.</param>
+/// <param name="Held">The number of its first tokens that need not be computed; never all.</param>
 /// <param name="Places">Of every token, where its keys and values are or are to be put; −1 is nowhere.</param>
 public sealed record CachedPrefix(int Held, int[] Places);
 

@@ -6,7 +6,7 @@ namespace SelfJudge.Modeling.Hosting;
 /// by their ids alone, and is used by one thread at a time.
 /// </summary>
 /// <param name="options">Bound of the queue, batch window and timeout of cohorts.</param>
-/// <param name="time">By which windows and timeouts are measured.</param>
+/// <param name="time">The clock for windows and timeouts.</param>
 internal sealed class HostScheduler(ModelHostOptions options, TimeProvider time)
 {
     // Members of cohorts are waited for without a signal when time runs out for them: somebody has to look.

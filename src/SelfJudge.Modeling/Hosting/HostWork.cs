@@ -69,7 +69,7 @@ internal sealed record RewardWork(string Model, IReadOnlyList<ResponseSequence> 
 /// Something that runs alone: a training step, a load. It waits for the generations of its model to end, and those asked for
 /// later wait for it.
 /// </summary>
-/// <param name="Kind">As what its time counts.</param>
+/// <param name="Kind">The kind of work that its time is counted under.</param>
 internal sealed record ExclusiveWork(string Model, Action Run, Action<Exception> OnFailure, WorkKind Kind) : HostWork(Model, null)
 {
     /// <summary>Whether it leaves all weights as they are.</summary>

@@ -20,7 +20,7 @@ public interface IModelHost
     /// <summary>Unique in a cluster.</summary>
     string Name { get; }
 
-    /// <summary>By which the host measures, and whoever waits for it or measures what it does.</summary>
+    /// <summary>The clock of the host and its callers.</summary>
     TimeProvider Time { get; }
 
     HostStatus Status { get; }
@@ -186,7 +186,7 @@ public sealed record TrainingSpec(string Policy, string From, string? Reference,
 /// <param name="Parts">The bytes of all parameters in their order, as float32, each part no larger than a message may be.</param>
 public sealed record TrainedWeights(long Version, IReadOnlyList<byte[]> Parts)
 {
-    /// <summary>By which two hosts know that they have the same version, bit for bit.</summary>
+    /// <summary>A hash that tells two hosts whether they have the same weights.</summary>
     public string Hash
     {
         get
@@ -210,7 +210,7 @@ public sealed record TrainedWeights(long Version, IReadOnlyList<byte[]> Parts)
 public sealed record HostStatus(int QueueLength, DateTimeOffset? BusySince, DateTimeOffset? LastBatchFinished, IReadOnlyList<string> Models,
     HostTotals Totals)
 {
-    /// <summary>As what the batch now running counts; null where the host is idle.</summary>
+    /// <summary>The kind of work in the running pass; null if the host is idle.</summary>
     public WorkKind? Work { get; init; }
 
     /// <summary>Changes as long as the device gets on, within a batch too.</summary>

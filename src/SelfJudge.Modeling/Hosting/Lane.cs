@@ -55,7 +55,7 @@ internal sealed class Lane(DecoderModel model, int maxForwardTokens, CacheBudget
     /// lane's jobs, as it is <paramref name="told"/>, not the host. Returns the number of tokens sampled.
     /// </summary>
     /// <param name="callers">Whose jobs alone advance, ahead of those that wait; null is everybody's.</param>
-    /// <param name="piece">So many tokens of prompts are read on a CPU between two steps; null is all.</param>
+    /// <param name="piece">How many prompt tokens a CPU reads between two steps; null is all.</param>
     public long Run(int tokens, int maxActive, Func<Exception, JobPolicy, Exception> told, IReadOnlySet<string>? callers = null,
         int? piece = null)
     {

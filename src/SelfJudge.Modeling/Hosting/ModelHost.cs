@@ -31,7 +31,7 @@ public sealed class ModelHost : IModelHost, IDisposable
     private bool _isStopping;
 
     /// <summary>Starts a host without models.</summary>
-    /// <param name="time">By which windows, timeouts and spent time are measured; the system's where it is null.</param>
+    /// <param name="time">The clock for windows, timeouts and spent time; null is the system's.</param>
     /// <exception cref="DeviceException">There is no such device, or it cannot compute with the type of weights.</exception>
     public ModelHost(ModelHostOptions options, TimeProvider? time = null)
     {
@@ -115,7 +115,7 @@ public sealed class ModelHost : IModelHost, IDisposable
         }
         finally
         {
-            // Whoever stops reading wants no more.
+            // Sampling ends when the caller stops reading.
             await abandoned.CancelAsync();
         }
     }

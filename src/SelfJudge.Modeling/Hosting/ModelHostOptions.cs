@@ -28,7 +28,7 @@ public enum WeightDtype
 #pragma warning restore CA1720
 }
 
-/// <summary>What <see cref="WeightDtype"/> means to whoever chooses one.</summary>
+/// <summary>The help text of <see cref="WeightDtype"/>.</summary>
 public static class WeightDtypes
 {
     /// <summary>For the help of an option.</summary>
@@ -136,7 +136,7 @@ public sealed record ModelHostOptions
     /// <summary>Tokens by which running generations advance before other requests get their turn; fewer where they are slow.</summary>
     public int SliceTokens { get; init; } = 8;
 
-    /// <summary>Tokens a second that the device would sample whose place this one takes: so long the host waits after its work. Shows how
+    /// <summary>The sampling speed of a simulated device, in tokens a second. The host waits after its work to match it. This shows how
     /// a cluster of such devices would do. Null where nothing is simulated.</summary>
     public double? SimulatedSpeed { get; init; }
 

@@ -25,7 +25,7 @@ internal static class Gates
     public static Tensor ConvolveBackward(Tensor dOut, Tensor table, Tensor taps, Tensor filter, Tensor? dFilter) =>
         Functions.Call("convolve_backward", dOut, table, taps, filter, dFilter);
 
-    /// <summary>Of rows [b | a], the rows [σ(b) | −exp(rate) · softplus(a + bias)] in float32.</summary>
+    /// <summary>Turns rows [b | a] into rows [σ(b) | −exp(rate) · softplus(a + bias)] in float32.</summary>
     public static Tensor OfDeltaRule(Tensor rows, Tensor rate, Tensor bias) => Functions.Call("delta_gates", rows, rate, bias);
 
     /// <summary>The gradient with respect to the rows. Those of rate and bias are added where they are given.</summary>

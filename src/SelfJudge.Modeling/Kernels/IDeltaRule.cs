@@ -11,7 +11,7 @@ public readonly record struct DeltaHeads(int KeyHeads, int KeyDim, int ValueHead
     public int KeyWidth => KeyHeads * KeyDim;
     public int ValueWidth => ValueHeads * ValueDim;
 
-    /// <summary>Of a row [queries | keys | values | strengths β | logarithms of the decays α].</summary>
+    /// <summary>The width of a row [queries | keys | values | strengths β | logarithms of the decays α].</summary>
     internal int RowWidth => 2 * KeyWidth + ValueWidth + 2 * ValueHeads;
 
     internal int Strips => (ValueDim + StripColumns - 1) / StripColumns;
@@ -20,7 +20,7 @@ public readonly record struct DeltaHeads(int KeyHeads, int KeyDim, int ValueHead
 }
 
 /// <summary>The packed rows of one sequence, in order.</summary>
-/// <param name="Shared">So many of the first rows are an earlier sequence's, which gives their results.</param>
+/// <param name="Shared">The number of first rows whose results come from an earlier sequence.</param>
 internal sealed record Chain(int[] Rows, int Shared)
 {
     /// <summary>Those of sequences that are packed as in <see cref="IKernels.Attend"/>.</summary>

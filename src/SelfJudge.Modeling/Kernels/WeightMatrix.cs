@@ -44,7 +44,7 @@ public sealed class WeightMatrix
     /// <summary>Made by <see cref="IKernels.Prepare"/>; null where nothing is kept. It holds the weights as they were then.</summary>
     internal IPreparedMatrix? Prepared { get; set; }
 
-    /// <summary>Gives back what was made ready. Whoever changes the weights calls this first.</summary>
+    /// <summary>Frees the prepared copy. Call this before changing the weights.</summary>
     public void Release()
     {
         Prepared?.Dispose();

@@ -8,15 +8,15 @@ namespace SelfJudge.Modeling.Learning;
 /// float32, whatever they are.</summary>
 internal sealed class GradientBuffer(DecoderModel model) : IDisposable
 {
-    /// <summary>Of the base weights; null where they are frozen.</summary>
+    /// <summary>The gradient of the base weights; null if they are frozen.</summary>
     public DecoderWeights? Base { get; } = model.Adapter is null ? new(model.Config, model.Weights.Buffer.Flat.device) : null;
 
-    /// <summary>Of the adapter; null where there is none.</summary>
+    /// <summary>The gradient of the adapter; null if there is none.</summary>
     public LoraAdapter? Adapter { get; } = model.Adapter?.NewLike();
 
     public FlatBuffer Buffer => Adapter?.Buffer ?? Base!.Buffer;
 
-    /// <summary>Of the scalar head.</summary>
+    /// <summary>The gradient of the scalar head.</summary>
     public Tensor Score => Adapter?.Score ?? Base?.Score ?? throw new InvalidOperationException("the model has no scalar head to train");
 
     public void Clear()

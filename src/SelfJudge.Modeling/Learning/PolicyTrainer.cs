@@ -37,7 +37,7 @@ public sealed class PolicyTrainer : IDisposable
         _decayRanges = Trained.Layout.DecayRanges();
     }
 
-    /// <summary>By which gradients are computed.</summary>
+    /// <summary>The workers that compute gradients.</summary>
     internal WorkerPasses Gradients { get; }
 
     /// <summary>The parameters that steps change: the policy's own, or the float32 master weights that those are copied from.</summary>

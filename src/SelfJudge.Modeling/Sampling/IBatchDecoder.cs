@@ -9,7 +9,7 @@ internal interface IBatchDecoder : IDisposable
     /// <summary>Bytes of 32 tokens in its cache.</summary>
     long BlockBytes { get; }
 
-    /// <summary>So many blocks are allocated.</summary>
+    /// <summary>The number of allocated blocks.</summary>
     long Blocks { get; }
 
     /// <summary>It allocates ahead of its need, but not beyond this many blocks.</summary>

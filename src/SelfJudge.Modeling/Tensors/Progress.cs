@@ -1,6 +1,6 @@
 namespace SelfJudge.Modeling.Tensors;
 
-/// <summary>Shows whoever looks now and then that this process computes, reads or writes, however long a single operation takes.</summary>
+/// <summary>A sign that this process computes, reads or writes, however long a single operation takes.</summary>
 internal static class Progress
 {
     private static long _count;

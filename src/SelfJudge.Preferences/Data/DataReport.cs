@@ -9,7 +9,7 @@ public sealed class DataReport
 {
     private const int PlacesKept = 20, ProblemsKept = 20, ProblemsOfAKind = 5;
 
-    // So many malformed rows, more than half of all, are not made up for by what follows.
+    // Give up after this many malformed rows, if they are the majority.
     private const int Hopeless = 1000;
 
     // And so many, of which not one in a hundred is well formed, are looked at by nobody.
@@ -22,7 +22,7 @@ public sealed class DataReport
     public int Read { get; private set; }
     public int Kept { get; private set; }
 
-    /// <summary>Of the skipped rows, those that could not be understood at all.</summary>
+    /// <summary>The skipped rows that could not be understood at all.</summary>
     public int Malformed { get; private set; }
 
     /// <summary>By reason.</summary>

@@ -9,7 +9,7 @@ internal static class JsonRows
     /// <summary>A longer row is malformed, and is passed over without being held.</summary>
     public const int MaxRowBytes = 32 << 20;
 
-    // A row that goes on for so long has no end, and the file no rows.
+    // A longer row means that the file is not divided into rows.
     private const long EndlessBytes = 1L << 30;
 
     private static readonly JsonDocumentOptions Strict = new() { AllowDuplicateProperties = false };

@@ -9,7 +9,7 @@ internal static class ParquetChecks
     private const int MaxFooterBytes = 64 << 20, MaxPageHeaderBytes = 16 << 20, MaxFields = 4000;
     private const long MaxColumnBytes = 1L << 30; // of a row group, unpacked
 
-    /// <summary>That the file ends as one, and that its footer is well formed.</summary>
+    /// <summary>Checks that the file ends like a Parquet file, and that its footer is well formed.</summary>
     /// <exception cref="InvalidDataException">It is not.</exception>
     public static void Footer(EndingFile stream)
     {

@@ -24,7 +24,7 @@ public sealed record RunResult
     /// <summary>From the run's start to its end, all resumptions together, evaluation included.</summary>
     public required double TotalSeconds { get; init; }
 
-    /// <summary>Of the first judge-augmented stage on held-out pairs; null where none was measured.</summary>
+    /// <summary>The first judge-augmented stage's accuracy on held-out pairs; null if none was measured.</summary>
     public double? JudgeAccuracy { get; init; }
     public double? JudgeSwapConsistency { get; init; }
     public required IReadOnlyList<StageResult> Stages { get; init; }
@@ -35,7 +35,7 @@ public sealed record RunResult
     /// <summary>What each stage learned from, as a judge on held-out pairs, before the stage's first step.</summary>
     public IReadOnlyList<JudgeCheckResult> JudgeChecks { get; init; } = [];
 
-    /// <summary>Of the last stage that had a teacher.</summary>
+    /// <summary>The labels and judge of the last stage that had a teacher.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public TeachingResult? Teaching { get; init; }
 

@@ -35,6 +35,6 @@ internal sealed class Notation
     /// <summary>What stands around a text without escapes; null if texts are quoted.</summary>
     public (string Opening, string Closing)? RawText { get; private init; }
 
-    /// <summary>That of the values within an object or an array.</summary>
+    /// <summary>The notation of the values within an object or an array.</summary>
     public Notation Inner { get => field ?? this; private init; }
 }

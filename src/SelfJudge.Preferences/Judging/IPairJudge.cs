@@ -2,7 +2,7 @@ using SelfJudge.Preferences.Templates;
 
 namespace SelfJudge.Preferences.Judging;
 
-/// <summary>Whoever compares two responses to a prompt: a model of ours, a chat endpoint, the built-in world's oracle.</summary>
+/// <summary>Compares two responses to a prompt. It can be a local model, a chat endpoint or the built-in world's oracle.</summary>
 public interface IPairJudge
 {
     /// <summary>Judges a pair in both orders (section 3.1). Two identical responses are a tie, and nobody is asked.</summary>

@@ -3,7 +3,7 @@ namespace SelfJudge.Preferences.Judging;
 /// <summary>What a pair counts as on which a judge's two orders of presentation disagree.</summary>
 public enum InconsistentPairs
 {
-    /// <summary>A tie: whoever wins, wins in both orders (MT-bench, Zheng et al. 2023).</summary>
+    /// <summary>A tie, so that a winner must win in both orders (MT-bench, Zheng et al. 2023).</summary>
     Tie,
 
     /// <summary>The higher mean over both orders wins, however narrowly (balanced position calibration, Wang et al. 2023; section

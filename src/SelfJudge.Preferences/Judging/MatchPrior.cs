@@ -5,10 +5,10 @@ namespace SelfJudge.Preferences.Judging;
 /// <summary>Whose likelihood a prior is.</summary>
 public enum PriorModel
 {
-    /// <summary>Of the model that sampled, as it was recorded when it did: nothing is computed for it.</summary>
+    /// <summary>The likelihood under the model that sampled. It was recorded during sampling, so it costs nothing.</summary>
     Policy,
 
-    /// <summary>Of the frozen model that the stage started from.</summary>
+    /// <summary>The likelihood under the frozen model that the stage started from.</summary>
     Reference,
 }
 

@@ -9,7 +9,7 @@ public enum RewardScale
     /// <summary>The standard deviation of its prompt's rewards (Shao et al. 2024).</summary>
     Group,
 
-    /// <summary>That of all rewards of the step.</summary>
+    /// <summary>The deviation of all rewards of the step.</summary>
     Batch,
 
     /// <summary>Nothing (Liu et al. 2025, Dr. GRPO; Ahmadian et al. 2024, RLOO).</summary>

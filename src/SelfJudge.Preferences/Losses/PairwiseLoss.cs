@@ -35,6 +35,6 @@ internal abstract class PairwiseLoss
 /// <summary>A loss at u⁺ and u⁻, and its derivative by each.</summary>
 internal readonly record struct LossSlopes(double Loss, double ByChosen, double ByRejected)
 {
-    /// <summary>Of a loss that is a function of Δ = u⁺ − u⁻.</summary>
+    /// <summary>The value and gradient of a loss that is a function of Δ = u⁺ − u⁻.</summary>
     public static LossSlopes OfDelta(double loss, double slope) => new(loss, slope, -slope);
 }

@@ -16,7 +16,7 @@ namespace SelfJudge.Preferences.Tournaments;
 /// <param name="TieRate">Share of matches without a winner, those between identical completions among them; null without a match.</param>
 public sealed record SelectionQuality(double? Recovery, double? RankCorrelation, double? TieRate)
 {
-    /// <summary>That of a decided bracket.</summary>
+    /// <summary>Measures a decided bracket.</summary>
     /// <param name="worth">Of every completion, by index.</param>
     public static SelectionQuality Of(Bracket bracket, IReadOnlyList<double> worth)
     {

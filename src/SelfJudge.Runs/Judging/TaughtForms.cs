@@ -31,7 +31,7 @@ public static class TaughtForms
             if (recipe.JudgeOf(stage) is { Kind: null } judge && !IsRewardModel(recipe, judge)
                 && JudgeNeeds.FindProblem(stage, judge, JudgeAbilities.All & ~JudgeAbilities.Scores) is var (key, what))
                 throw new RecipeException($"stages.{stage.Name}.{key}: {what}");
-        // Whoever names the form or a stage's templates has made a choice.
+        // A recipe that names the form or a stage's templates keeps them.
         foreach (var stage in recipe.Stages.Where(s => s.Spec.IsRollout && s.JudgeTemplates is null && recipe.Judge.Form is null))
             if (Of(recipe, recipe.JudgeOf(stage)) is { } taught && FormOf(taught) != recipe.FormOf(stage))
                 throw new RecipeException($"stage {stage.Name}: its judge, {recipe.JudgeOf(stage).Called}, was taught in another form "

@@ -59,7 +59,7 @@ internal static class PageAccess
         if (options.Tokens is not { } tokens)
             return;
         builder.Services.AddSingleton(tokens);
-        // Whoever comes without a token is asked for one: that is nothing to log.
+        // A request without a token is asked for one, which is not worth logging.
         builder.Logging.AddFilter(typeof(TokenAuthentication).FullName, LogLevel.Warning);
         // AddAuthentication would bring data protection too, which tokens do not need and which writes keys into the home folder.
         new AuthenticationBuilder(builder.Services.AddWebEncoders().AddAuthenticationCore(o => o.DefaultScheme = TokenAuthentication.Name))

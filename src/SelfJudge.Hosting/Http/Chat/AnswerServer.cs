@@ -18,7 +18,7 @@ namespace SelfJudge.Hosting;
 /// <summary>Serves models at an address of their own, which shows no runs and no dashboard.</summary>
 internal sealed class AnswerServer : IAsyncDisposable
 {
-    // For so long the requests under way may finish when the server stops.
+    // How long running requests may take to finish when the server stops.
     private static readonly TimeSpan DrainTime = TimeSpan.FromSeconds(10), HealthPatience = TimeSpan.FromSeconds(5);
 
     private readonly WebApplication _app;

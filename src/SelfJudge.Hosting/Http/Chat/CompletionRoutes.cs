@@ -53,7 +53,7 @@ internal static class CompletionRoutes
 {
     private const int UsualTokens = 16;
 
-    // So many log-probabilities take about 100 MB on their way to the client.
+    // This many log-probabilities take about 100 MB on their way to the client.
     private const int MostEchoed = 500_000;
 
     public static void Map(ApiRoutes routes) => routes.Post<CompletionRequest, TextCompletion>("/v1/completions", "text_completion",

@@ -98,7 +98,7 @@ internal sealed record OutputItem(string Id, string Type, string Status)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<OutputText>? Content { get; init; }
 
-    /// <summary>Of thoughts. It is always empty.</summary>
+    /// <summary>The summary of the thoughts. It is always empty.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? Summary { get; init; }
 

@@ -47,6 +47,6 @@ public sealed record ServeOptions(IReadOnlyList<ServedModel> Models)
     /// <summary>What clients are told when a file or a batch is accepted; null if these outlast the server.</summary>
     internal string? WarningOfLoss { get; init; }
 
-    /// <summary>After so long a request is given up.</summary>
+    /// <summary>The time after which a request is given up.</summary>
     public TimeSpan RequestTimeout { get; init; } = TimeSpan.FromMinutes(10);
 }

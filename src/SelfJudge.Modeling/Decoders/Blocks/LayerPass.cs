@@ -21,7 +21,7 @@ internal sealed record LayerPass(DecoderWeights Weights, LoraAdapter? Adapter, I
     public DecoderWeights? Gradient { get; init; }
     public LoraAdapter? AdapterGradient { get; init; }
 
-    /// <summary>Of each sequence the state that recurrent blocks go on from, and update; null where all sequences begin here.</summary>
+    /// <summary>Each sequence's state, which recurrent blocks continue and update; null if all sequences begin here.</summary>
     public RecurrentState[]? States { get; init; }
 
     /// <summary>Null for a model whose layers read only the residual stream. So with the gradient.</summary>

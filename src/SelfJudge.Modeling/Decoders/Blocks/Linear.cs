@@ -14,7 +14,7 @@ internal sealed class Linear
         (Layer, Inputs, Outputs, Name) = (layer, inputs, parts.Sum(part => part.Outputs), Parts[0].NameIn(layer));
     }
 
-    /// <summary>That of its first projection, which is unique in a model.</summary>
+    /// <summary>The name of its first projection, which is unique in a model.</summary>
     public string Name { get; }
 
     public int Layer { get; }

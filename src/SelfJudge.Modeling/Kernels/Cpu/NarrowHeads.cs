@@ -11,7 +11,7 @@ namespace SelfJudge.Modeling.Kernels.Cpu;
 /// </summary>
 internal static unsafe class NarrowHeads
 {
-    /// <summary>So many rows of one head are computed at a time: their scores stay in the second-level cache.</summary>
+    /// <summary>The rows of one head that are computed at a time, so that their scores stay in the second-level cache.</summary>
     public const int MaxRows = 64;
 
     private const int Dim = 8, Half = Dim / 2;

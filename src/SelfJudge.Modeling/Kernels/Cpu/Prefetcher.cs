@@ -14,7 +14,7 @@ internal unsafe struct Prefetcher
     private long _runBytes, _runStride;
     private int _runs, _linesAtOnce;
 
-    /// <summary>Of equally long runs of bytes, which begin a stride apart.</summary>
+    /// <summary>Prefetches equally long runs of bytes that begin a stride apart.</summary>
     private Prefetcher(void* start, long runBytes, int runs, long runStride)
     {
         _at = (byte*)start;
@@ -24,7 +24,7 @@ internal unsafe struct Prefetcher
 
     public static Prefetcher OfWords(uint* start, long words) => new(start, words * sizeof(uint), 1, 0);
 
-    /// <summary>Of a matrix whose rows or whose columns are contiguous.</summary>
+    /// <summary>Prefetches a matrix whose rows or columns are contiguous.</summary>
     public static Prefetcher Of(MatrixView matrix)
     {
         var runs = matrix.ColumnStride == 1 ? matrix : matrix.Transposed;

@@ -2,7 +2,7 @@ using SelfJudge.Preferences.Learning;
 
 namespace SelfJudge.Modeling.Learning.Objectives;
 
-/// <summary>A response as it was sampled, and what it is worth to whoever evaluates.</summary>
+/// <summary>A sampled response and its reward.</summary>
 public sealed record RewardedResponse(int[] Prompt, int[] Response, double Reward)
 {
     internal int Tokens => Prompt.Length + Response.Length;

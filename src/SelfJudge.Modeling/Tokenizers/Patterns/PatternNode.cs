@@ -18,10 +18,10 @@ internal abstract record PatternNode
     /// <summary>A part that is not tried another way once it has matched.</summary>
     public sealed record Atomic(PatternNode Part) : PatternNode;
 
-    /// <summary>That a part follows, or does not; nothing is taken.</summary>
+    /// <summary>Asserts that a part follows, or does not, without consuming it.</summary>
     public sealed record Ahead(PatternNode Part, bool IsNegative) : PatternNode;
 
-    /// <summary>That a character stands before, or does not.</summary>
+    /// <summary>Asserts that a character precedes, or does not.</summary>
     public sealed record Behind(CharacterSet Set, bool IsNegative) : PatternNode;
 
     /// <summary>Whether this can match without taking a character.</summary>
