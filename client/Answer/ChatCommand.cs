@@ -57,7 +57,7 @@ internal static class ChatCommand
     }
 
     // A dialogue that outgrows the model loses its oldest exchanges, and says so; what is said last loses its beginning only.
-    private static async Task<string> Answer(LoadedModel loaded, PromptEncoder? encoder, List<Turn> turns, ulong seed,
+    private static async Task<string> Answer(ModelSession loaded, PromptEncoder? encoder, List<Turn> turns, ulong seed,
         SamplingOptions settings, CancellationToken cancellation)
     {
         while (turns.Count > 2 && encoder is not null && encoder.IsCut(turns, settings.MaxNewTokens))

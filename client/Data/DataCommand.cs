@@ -12,6 +12,7 @@ using SelfJudge.Modeling.Tokenizers;
 using SelfJudge.Preferences.Data;
 using SelfJudge.Preferences.Learning;
 using SelfJudge.Preferences.Recipes;
+using SelfJudge.Preferences.Serialization;
 using SelfJudge.Preferences.Templates;
 
 namespace SelfJudge.Client.Data;
@@ -20,7 +21,6 @@ namespace SelfJudge.Client.Data;
 internal static class DataCommand
 {
     private const int Examples = 2;
-    private static readonly JsonSerializerOptions Naming = new() { PropertyNamingPolicy = JsonNamingPolicy.SnakeCaseLower };
 
     public static Command Create()
     {
@@ -76,7 +76,7 @@ internal static class DataCommand
                     .With(ThinkingOption.Of(parse), null);
             var dialogue = encoder?.Dialogue ?? DialogueTemplate.ByName(named);
             var survey = encoder is null ? null : new LengthSurvey(encoder, judging);
-            var spelled = encoder is null ? null : SpelledTokens.Of(encoder);
+            var spelled = encoder is null ? null : SpecialTexts.Of(encoder);
             var pairs = 0;
             var examples = new List<PreferenceExample>();
             // The data is gone through once, and of it only the examples are kept.
@@ -107,7 +107,7 @@ internal static class DataCommand
                         DialogueTemplate = dialogue.Name,
                         Tokens = lengths,
                         JudgePrompts = judged
-                    }, Naming));
+                    }, JsonStyle.SnakeCase));
             else
                 Print(report, pairs, examples, lengths, judged, encoder, dialogue, judging);
             if (spelled?.Warning is { } warning)
@@ -144,7 +144,7 @@ internal static class DataCommand
                 + $"{string.Join(", ", judged.Quantiles.Select(q => $"{q.Key} {q.Value}"))}; {judged.Truncated} leave the model's "
                 + $"{judged.Maximum} no room for the judge token and lose text: of the context {judged.Cut.Context}, of response A "
                 + $"{judged.Cut.ResponseA}, of response B {judged.Cut.ResponseB}");
-        var spelled = encoder is null ? null : new SpelledTokens(encoder.Tokenizer);
+        var spelled = encoder is null ? null : new SpecialTexts(encoder.Tokenizer);
         foreach (var pair in examples)
         {
             Console.WriteLine("\n--- policy example, what is learned in «»");
@@ -171,7 +171,7 @@ internal static class DataCommand
         }
     }
 
-    private static string SpellGraded(PromptEncoder encoder, SpelledTokens spelled, JudgeTemplate judging, PreferenceExample pair,
+    private static string SpellGraded(PromptEncoder encoder, SpecialTexts spelled, JudgeTemplate judging, PreferenceExample pair,
         string answer)
     {
         try
@@ -189,7 +189,7 @@ internal static class DataCommand
         string.Concat(dialogue.Render([.. pair.Prompt, new Turn(Role.Assistant, pair.Chosen)], TokenNames.None)
             .Select(p => p.IsLearned && p.Text.Length > 0 ? $"«{p.Text}»" : p.Text));
 
-    private static string Spell(PromptEncoder encoder, SpelledTokens spelled, SupervisedExample example)
+    private static string Spell(PromptEncoder encoder, SpecialTexts spelled, SupervisedExample example)
     {
         var (text, decoder) = ("", new StreamingDecoder(encoder.Tokenizer));
         var special = encoder.Tokenizer.SpecialTokens.ToLookup(t => t.Value, t => t.Key);

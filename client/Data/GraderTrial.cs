@@ -73,7 +73,7 @@ internal sealed class GraderTrial
         List<IReadOnlyList<Turn>> prompts, ulong seed, CancellationToken cancellation)
     {
         using var set = new GraderSet(graders);
-        await using var loaded = await LoadedModel.Open(model with { Probe = null }, null, _device.Resolve(parse, null),
+        await using var loaded = await ModelSession.Open(model with { Probe = null }, null, _device.Resolve(parse, null),
             parse.GetValue(CommandLineProgram.Verbose));
         var sampled = await Task.WhenAll(prompts.Select((prompt, i) => loaded.Client.Sample(prompt, parse.GetValue(_samples),
             Seeds.Derive(seed, i), model.Sampling with { MaxNewTokens = parse.GetValue(_tokens) }, cancellation)));

@@ -19,9 +19,8 @@ internal sealed class AlignDemo(DemoFolder folder, AlignDemoPlan plan)
     private const int ExamplesKept = 50, PlainEvery = 10, HeldOutEvery = 10;
 
     /// <param name="ifeval">Null where its questions are not given.</param>
-    public async Task<AlignDemoResult> Run(ExerciseSplit split, IReadOnlyList<Question>? ifeval)
+    public async Task<AlignDemoResult> Run(ExerciseMaker maker, ExerciseSplit split, IReadOnlyList<Question>? ifeval)
     {
-        var maker = await folder.Draft(ExerciseSplit.Train, folder.Plan.Drafts);
         var edited = Edited(maker, plan.FirstPairs, FirstRun);
         var first = await folder.Run(FirstRun, () => Recipe(AlignDemoPlan.FirstRecipe, folder.Plan.Model, plan.FirstSettings,
             ("pairs", folder.WriteData(FirstRun, edited))));

@@ -46,21 +46,16 @@ internal sealed record AlignDemoPlan(ulong Seed, bool IsQuick, IReadOnlyList<str
     /// <exception cref="RecipeException">One is wrong.</exception>
     public void Check()
     {
-        string[] stages = [.. First, .. Second];
-        if (Settings.FirstOrDefault(s => !IsOf(s, stages)) is { } stray)
-            throw new UserError($"--set {stray}: write stages.NAME.key=value, where NAME is one of {string.Join(", ", stages)}");
+        DemoPlan.CheckStages(Settings, [.. First, .. Second]);
         if (FirstPairs == 0 || UnlabelledPrompts == 0)
             throw new UserError($"--set: the demo makes as much data as {Jsft} and {SelfJudging} take, so give them steps, not epochs");
     }
-
-    private static bool IsOf(string setting, string[] stages) =>
-        stages.Any(stage => setting.StartsWith($"stages.{stage}.", StringComparison.Ordinal));
 
     private static string[] Small(string stage, params string[] keys) => Array.ConvertAll(keys, key => $"stages.{stage}.{key}");
 
     private List<string> SettingsOf(string[] stages, string[] small)
     {
         string[] quick = [$"sampling.max_new_tokens={Sampling.MaxNewTokens}", .. small];
-        return [$"seed={Seed}", .. IsQuick ? quick : [], .. Settings.Where(s => IsOf(s, stages))];
+        return [$"seed={Seed}", .. IsQuick ? quick : [], .. Settings.Where(s => DemoPlan.IsOf(s, stages))];
     }
 }

@@ -1,11 +1,12 @@
-using SelfJudge.Preferences.Statistics;
+using static SelfJudge.Client.Demo.DemoReport;
 
 namespace SelfJudge.Client.Demo;
 
 /// <summary>The result of <c>demo --model --align</c> for people: the same tables on the console and as a page.</summary>
 internal static class AlignDemoReport
 {
-    public static string Html(AlignDemoResult result) => DemoReport.Page(result.Model, Headline(result), Tables(result), Notes(result),
+    public static DemoOutcome Of(AlignDemoResult result) => new(result, result.Chosen.Folder, Headline(result), Tables(result),
+        Notes(result),
         result.ExamplePrompts.Select((prompt, i) => (prompt, result.Rows.Select(row => ($"{row.Model}:", row.Examples[i])))));
 
     public static string Headline(AlignDemoResult result)
@@ -72,6 +73,4 @@ internal static class AlignDemoReport
     ];
 
     private static string Percent(double share) => $"{100 * share:0.0} %";
-
-    private static string Points(Estimate e) => $"{100 * e.Mean:0.0} [{100 * e.Low:0.0}, {100 * e.High:0.0}]";
 }

@@ -46,11 +46,18 @@ internal sealed record DemoPlan(string Model, ulong Seed, bool IsQuick, IReadOnl
     /// <exception cref="RecipeException">One is wrong.</exception>
     public void Check()
     {
-        if (Settings.FirstOrDefault(s => !Stages.Any(stage => IsOf(s, stage))) is { } stray)
-            throw new UserError($"--set {stray}: write stages.NAME.key=value, where NAME is one of {string.Join(", ", Stages)}");
+        CheckStages(Settings, Stages);
         if (Stages.Select(StageOf).FirstOrDefault(s => s.Steps == 0 && s.Name != Judge) is { } open)
             throw new UserError($"--set: the demo makes as much data as a stage takes, so give {open.Name} steps in place of epochs");
     }
 
-    private static bool IsOf(string setting, string stage) => setting.StartsWith($"stages.{stage}.", StringComparison.Ordinal);
+    /// <exception cref="UserError">A setting belongs to none of the stages.</exception>
+    public static void CheckStages(IEnumerable<string> settings, string[] stages)
+    {
+        if (settings.FirstOrDefault(s => !IsOf(s, stages)) is { } stray)
+            throw new UserError($"--set {stray}: write stages.NAME.key=value, where NAME is one of {string.Join(", ", stages)}");
+    }
+
+    public static bool IsOf(string setting, params string[] stages) =>
+        stages.Any(stage => setting.StartsWith($"stages.{stage}.", StringComparison.Ordinal));
 }

@@ -1,4 +1,5 @@
 using SelfJudge.Answering;
+using SelfJudge.Answering.Benchmarks;
 using SelfJudge.Client.Demo.Exercises;
 
 namespace SelfJudge.Client.Demo;
@@ -22,10 +23,10 @@ internal sealed class DemoTraining(DemoFolder folder, ExerciseMaker maker)
     private DemoPlan Plan => folder.Plan;
 
     /// <summary>The kinds of instruction that the first two stages learn from.</summary>
-    public IEnumerable<string> Kinds => Exercises("1-jsft", DemoPlan.Jsft).Concat(Exercises("2-dpo", DemoPlan.Dpo))
+    private IEnumerable<string> Kinds => Exercises("1-jsft", DemoPlan.Jsft).Concat(Exercises("2-dpo", DemoPlan.Dpo))
         .SelectMany(e => e.Question.Instructions).Select(i => i.Kind).Distinct().Order(StringComparer.Ordinal);
 
-    public async Task<IReadOnlyList<DemoModel>> Run()
+    public async Task<DemoResult> Run(ExerciseSplit split, IReadOnlyList<Question>? ifeval)
     {
         var start = new DemoModel(Start, Plan.Model, folder.SecondsOf("drafts-train"));
         var jsft = await OnExercises("1-jsft", DemoPlan.Jsft, start);
@@ -37,7 +38,7 @@ internal sealed class DemoTraining(DemoFolder folder, ExerciseMaker maker)
         // The control goes on with the program's pairs for as long as the three stages with a judge took.
         var steps = Plan.StageOf(DemoPlan.Dpo).Steps * (judge.Seconds + aligned.Seconds + last.Seconds) / dpo.Seconds;
         var control = await OnExercises(Control, DemoPlan.Dpo, dpo, Plan.IsQuick ? null : (int)Math.Ceiling(steps));
-        return [start, jsft, dpo, judge, aligned, last, control];
+        return await new DemoEvaluation(folder, [start, jsft, dpo, judge, aligned, last, control]).Run(split, ifeval, Kinds);
     }
 
     private async Task<DemoModel> OnExercises(string phase, string stage, DemoModel from, int? steps = null) =>

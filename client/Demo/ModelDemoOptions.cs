@@ -68,8 +68,13 @@ internal sealed class ModelDemoOptions
         try
         {
             var split = parse.GetValue(_validation) ? ExerciseSplit.Validation : ExerciseSplit.Test;
-            var chosen = await (aligning is null ? InPhases(folder, split, ifeval) : Aligned(folder, aligning, split, ifeval));
-            Console.WriteLine($"\nmodel:  {chosen}\nreport: {root.Report}");
+            var maker = await folder.Draft(ExerciseSplit.Train, plan.Drafts);
+            var outcome = aligning is null ? DemoReport.Of(await new DemoTraining(folder, maker).Run(split, ifeval), folder)
+                : AlignDemoReport.Of(await new AlignDemo(folder, aligning).Run(maker, split, ifeval));
+            AtomicFolder.WriteFile(folder.In("figures.json"), JsonSerializer.Serialize(outcome.Figures, PromptResult.IndentedJson));
+            AtomicFolder.WriteFile(root.Report, outcome.Html(model));
+            DemoView.Print(outcome);
+            Console.WriteLine($"\nmodel:  {outcome.Result}\nreport: {root.Report}");
             return RunExecutor.Succeeded;
         }
         catch (OperationCanceledException)
@@ -77,29 +82,5 @@ internal sealed class ModelDemoOptions
             Console.WriteLine($"stopped: the same command with --out {root.Path} goes on");
             return RunExecutor.Cancelled;
         }
-    }
-
-    // Each of the two returns the folder of the model that is its result.
-    private static async Task<string> InPhases(DemoFolder folder, ExerciseSplit split, IReadOnlyList<Question>? ifeval)
-    {
-        var training = new DemoTraining(folder, await folder.Draft(ExerciseSplit.Train, folder.Plan.Drafts));
-        var result = await new DemoEvaluation(folder, await training.Run()).Run(split, ifeval, training.Kinds);
-        Write(folder, result, DemoReport.Html(result));
-        DemoView.Print(result);
-        return folder.In(DemoReport.Chosen(result));
-    }
-
-    private static async Task<string> Aligned(DemoFolder folder, AlignDemoPlan plan, ExerciseSplit split, IReadOnlyList<Question>? ifeval)
-    {
-        var result = await new AlignDemo(folder, plan).Run(split, ifeval);
-        Write(folder, result, AlignDemoReport.Html(result));
-        DemoView.Print(result);
-        return result.Chosen.Folder;
-    }
-
-    private static void Write<T>(DemoFolder folder, T figures, string page)
-    {
-        AtomicFolder.WriteFile(folder.In("figures.json"), JsonSerializer.Serialize(figures, PromptResult.IndentedJson));
-        AtomicFolder.WriteFile(new RunFolder(folder.In("")).Report, page);
     }
 }

@@ -1,6 +1,5 @@
 using System.CommandLine;
 using System.Text;
-using System.Text.Encodings.Web;
 using System.Text.Json;
 using SelfJudge.Answering;
 using SelfJudge.Answering.Models;
@@ -10,6 +9,7 @@ using SelfJudge.CommandLine;
 using SelfJudge.Modeling.Checkpoints;
 using SelfJudge.Modeling.Tokenizers;
 using SelfJudge.Preferences.Data;
+using SelfJudge.Preferences.Serialization;
 
 namespace SelfJudge.Client.Models;
 
@@ -17,7 +17,6 @@ namespace SelfJudge.Client.Models;
 internal static class TokenizeCommands
 {
     // Text stays readable; only what JSON itself must escape is escaped.
-    private static readonly JsonSerializerOptions Readable = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     public static IEnumerable<Command> Create()
     {
@@ -115,7 +114,7 @@ internal static class TokenizeCommands
                 : throw new FormatException($"{element.GetRawText()} is not a token id");
             ids.Add(tokenizer.Contains(id) ? id : throw new FormatException($"{id} is not an id of this vocabulary"));
         }
-        return JsonSerializer.Serialize(tokenizer.Decode(ids), Readable);
+        return JsonSerializer.Serialize(tokenizer.Decode(ids), JsonStyle.Unescaped);
     }
 
     private static JsonDocument Parse(string line, string what, params JsonValueKind[] kinds)

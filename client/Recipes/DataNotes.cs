@@ -75,9 +75,9 @@ internal static class DataNotes
         }
     }
 
-    private static SpelledTokens Spelled(FileTrainingData data, PromptEncoder encoder)
+    private static SpecialTexts Spelled(FileTrainingData data, PromptEncoder encoder)
     {
-        var spelled = SpelledTokens.Of(encoder);
+        var spelled = SpecialTexts.Of(encoder);
         foreach (var pair in data.Answers.Concat(data.HeldOutPairs))
             spelled.Add(pair);
         for (var n = 0; data.Answers.Count == 0 && n < data.PromptCount; n++)

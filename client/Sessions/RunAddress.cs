@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Text.Json;
 using SelfJudge.CommandLine;
 using SelfJudge.Modeling.Files;
+using SelfJudge.Preferences.Serialization;
 using SelfJudge.Runs.Folders;
 
 namespace SelfJudge.Client.Sessions;
@@ -15,13 +16,7 @@ internal sealed record RunAddress(string RunId, int ProcessId, ClusterAddress? C
 {
     public const int Elsewhere = 0;
 
-    private static readonly JsonSerializerOptions Json = new()
-    {
-        WriteIndented = true,
-        PropertyNamingPolicy = JsonNamingPolicy.SnakeCaseLower,
-        RespectNullableAnnotations = true,
-        RespectRequiredConstructorParameters = true
-    };
+    private static readonly JsonSerializerOptions Json = new(JsonStyle.Strict) { WriteIndented = true };
 
     /// <summary>Records that this process holds a folder, before it has a silo.</summary>
     public static RunAddress Starting(RunFolder folder) => new(folder.Id, Environment.ProcessId, null, "");

@@ -4,7 +4,6 @@ using SelfJudge.Client.Sessions;
 using SelfJudge.CommandLine;
 using SelfJudge.Modeling.Hosting;
 using SelfJudge.Modeling.Tensors;
-using SelfJudge.Preferences.Settings;
 
 namespace SelfJudge.Client.SharedOptions;
 
@@ -15,7 +14,7 @@ internal sealed class DeviceOptions
         new("--device") { Description = "The device: cpu (the default), cuda:0 and so on." };
     private readonly Option<string?> _dtype = Options.Choice("--dtype", WeightDtypes.Meaning, Options.NamesOf<WeightDtype>(), null);
     private readonly Option<int?> _workers = Options.OptionalNumber<int>("--workers",
-        new SettingAttribute("Threads among which a CPU divides a batch. The default is one for each core.")
+        new SettingAttribute("Threads among which a CPU divides a pass. The default is one for each core.")
         {
             AtLeast = 1,
             AtMost = 1024,

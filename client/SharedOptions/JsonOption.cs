@@ -2,16 +2,16 @@ using System.CommandLine;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using SelfJudge.CommandLine;
+using SelfJudge.Preferences.Serialization;
 
 namespace SelfJudge.Client.SharedOptions;
 
 /// <summary><c>--json</c>.</summary>
 internal sealed class JsonOption : Option<bool>
 {
-    private static readonly JsonSerializerOptions Json = new()
+    private static readonly JsonSerializerOptions Json = new(JsonStyle.SnakeCase)
     {
         WriteIndented = true,
-        PropertyNamingPolicy = JsonNamingPolicy.SnakeCaseLower,
         NumberHandling = JsonNumberHandling.AllowNamedFloatingPointLiterals,
         Converters = { new JsonStringEnumConverter(JsonNamingPolicy.SnakeCaseLower) },
     };

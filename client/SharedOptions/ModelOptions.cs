@@ -35,8 +35,8 @@ internal sealed class ModelOptions
             parse.GetValue(Adapter)).Thinking(ThinkingOption.Of(parse));
     }
 
-    public Task<LoadedModel> Open(ParseResult parse, SubmittedModel model) =>
-        LoadedModel.Open(model, Cluster.Resolve(parse), Device.Resolve(parse, Cluster.Resolve(parse)),
+    public Task<ModelSession> Open(ParseResult parse, SubmittedModel model) =>
+        ModelSession.Open(model, Cluster.Resolve(parse), Device.Resolve(parse, Cluster.Resolve(parse)),
             parse.GetValue(CommandLineProgram.Verbose));
 }
 

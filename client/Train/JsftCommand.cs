@@ -26,7 +26,7 @@ internal static class JsftCommand
         var recipe = new Option<string?>("--recipe")
         {
             Description =
-            $"A recipe with only supervised stages. The default is {JsftOptions.DefaultRecipe}, which has the paper's batch size and "
+            $"A recipe with only supervised stages. The default is {JsftOptions.DefaultRecipe}, which has the paper's sizes and "
             + "learning rate."
         };
         var own = new JsftOptions();

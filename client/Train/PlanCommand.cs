@@ -7,6 +7,7 @@ using SelfJudge.Client.SharedOptions;
 using SelfJudge.CommandLine;
 using SelfJudge.Modeling.Hosting;
 using SelfJudge.Modeling.Tensors;
+using SelfJudge.Preferences.Serialization;
 using SelfJudge.Runs.Planning;
 
 namespace SelfJudge.Client.Train;
@@ -16,8 +17,7 @@ internal static class PlanCommand
 {
     private const int NameWidth = 42;
 
-    private static readonly JsonSerializerOptions Json =
-        new() { PropertyNamingPolicy = JsonNamingPolicy.SnakeCaseLower, WriteIndented = true };
+    private static readonly JsonSerializerOptions Json = new(JsonStyle.SnakeCase) { WriteIndented = true };
 
     public static Command Create()
     {
@@ -47,7 +47,7 @@ internal static class PlanCommand
             Description = "Plan what 'jsft' does with the same options. --judge-template, --judge-form, --lora and --epochs go with it.",
         };
         var jsft = new JsftOptions();
-        var command = new Command("plan", "Estimate a run's memory, batches, disk space and time.") { recipe.Argument, recipe.Option,
+        var command = new Command("plan", "Estimate a run's memory, passes, disk space and time.") { recipe.Argument, recipe.Option,
             model, data, columns, settings, device, dtype, memory, noDryRun, json, isJsft };
         Array.ForEach(jsft.All, command.Add);
         command.SetAction(async (parse, cancellation) =>

@@ -43,7 +43,7 @@ internal sealed class Evaluator(Operators operators)
                 return unary.Operator == "not" ? !Operators.IsTrue(operand) : Operators.Unary(unary.Operator, operand);
             case Binary binary:
                 return Evaluate(binary, scope);
-            case Comparison comparison:
+            case ComparisonChain comparison:
                 return Evaluate(comparison, scope);
             case Conditional choice:
                 return Operators.IsTrue(Evaluate(choice.Condition, scope)) ? Evaluate(choice.Then, scope)
@@ -125,7 +125,7 @@ internal sealed class Evaluator(Operators operators)
             : new MarkedTextBuilder(operators.Limit).Append(Filters.Text(left, operators)).Append(Filters.Text(right, operators)).ToText();
     }
 
-    private bool Evaluate(Comparison comparison, Scope scope)
+    private bool Evaluate(ComparisonChain comparison, Scope scope)
     {
         var left = Evaluate(comparison.First, scope);
         foreach (var (symbol, operand) in comparison.Rest)

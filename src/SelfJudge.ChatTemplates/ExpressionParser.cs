@@ -122,7 +122,7 @@ internal class ExpressionParser(IReadOnlyList<Token> tokens)
                 rest.Add(("not in", ParseSum()));
             }
             else
-                return rest.Count == 0 ? first : new Comparison(first.Line, first, rest);
+                return rest.Count == 0 ? first : new ComparisonChain(first.Line, first, rest);
         }
     }
 

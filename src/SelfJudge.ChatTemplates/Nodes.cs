@@ -33,7 +33,8 @@ internal sealed record Unary(int Line, string Operator, Expression Operand) : Ex
 
 /// <summary>Arithmetic, <c>and</c>, <c>or</c>, and <c>~</c>.</summary>
 internal sealed record Binary(int Line, string Operator, Expression Left, Expression Right) : Expression(Line);
-internal sealed record Comparison(int Line, Expression First, IReadOnlyList<(string Operator, Expression Operand)> Rest) : Expression(Line);
+internal sealed record ComparisonChain(int Line, Expression First, IReadOnlyList<(string Operator, Expression Operand)> Rest)
+    : Expression(Line);
 internal sealed record Conditional(int Line, Expression Condition, Expression Then, Expression? Else) : Expression(Line);
 
 /// <param name="Spread">The list behind <c>*</c>.</param>

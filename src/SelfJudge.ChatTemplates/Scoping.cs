@@ -100,7 +100,7 @@ internal sealed class Scoping
         Test test => [test.Target, .. PartsOf(test.Arguments)],
         Unary unary => [unary.Operand],
         Binary binary => [binary.Left, binary.Right],
-        Comparison comparison => [comparison.First, .. comparison.Rest.Select(r => r.Operand)],
+        ComparisonChain comparison => [comparison.First, .. comparison.Rest.Select(r => r.Operand)],
         Conditional conditional => [conditional.Condition, conditional.Then, conditional.Else],
         _ => [],
     };

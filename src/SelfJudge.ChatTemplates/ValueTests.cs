@@ -28,26 +28,26 @@ internal static class ValueTests
         ["sameas"] = (v, a, _) => a.Take("other") is var other && (ReferenceEquals(v, other) || v is bool or long && v.Equals(other)),
         ["filter"] = (v, _, _) => v is MarkedText name && Filters.Find(name.Value) is not null,
         ["test"] = (v, _, _) => v is MarkedText name && Find(name.Value) is not null,
-        ["=="] = Comparison("=="),
-        ["eq"] = Comparison("=="),
-        ["equalto"] = Comparison("=="),
-        ["!="] = Comparison("!="),
-        ["ne"] = Comparison("!="),
-        [">"] = Comparison(">"),
-        ["gt"] = Comparison(">"),
-        ["greaterthan"] = Comparison(">"),
-        [">="] = Comparison(">="),
-        ["ge"] = Comparison(">="),
-        ["<"] = Comparison("<"),
-        ["lt"] = Comparison("<"),
-        ["lessthan"] = Comparison("<"),
-        ["<="] = Comparison("<="),
-        ["le"] = Comparison("<="),
+        ["=="] = ComparisonChain("=="),
+        ["eq"] = ComparisonChain("=="),
+        ["equalto"] = ComparisonChain("=="),
+        ["!="] = ComparisonChain("!="),
+        ["ne"] = ComparisonChain("!="),
+        [">"] = ComparisonChain(">"),
+        ["gt"] = ComparisonChain(">"),
+        ["greaterthan"] = ComparisonChain(">"),
+        [">="] = ComparisonChain(">="),
+        ["ge"] = ComparisonChain(">="),
+        ["<"] = ComparisonChain("<"),
+        ["lt"] = ComparisonChain("<"),
+        ["lessthan"] = ComparisonChain("<"),
+        ["<="] = ComparisonChain("<="),
+        ["le"] = ComparisonChain("<="),
     };
 
     public static Func<object?, Arguments, Operators, bool>? Find(string name) => Known.GetValueOrDefault(name);
 
-    private static Func<object?, Arguments, Operators, bool> Comparison(string symbol) =>
+    private static Func<object?, Arguments, Operators, bool> ComparisonChain(string symbol) =>
         (v, a, o) => o.Compare(symbol, v, a.Take("other"));
 
     private static bool IsCase(string method, object? value, Operators operators) =>

@@ -61,8 +61,8 @@ public sealed class SelfJudgeServer : IAsyncDisposable
             throw new AuthenticationException($"a silo that listens at {requested.Listen} is reached from other machines, and needs "
                 + "certificates: --tls-cert, --tls-key and --tls-ca, which 'selfjudge certificates' makes");
         if (requested is { Tokens.MaySubmit: true, Roots: null })
-            throw new AuthenticationException("a token that may submit needs --runs-root and --models-root: otherwise its holder can read "
-                + "and write every file that the silo's user can");
+            throw new AuthenticationException("an access token that may submit needs --runs-root and --models-root: otherwise its holder "
+                + "can read and write every file that the silo's user can");
         var served = requested.Serve is { } serve ? new ServedModels(serve) : null;
         var free = new ReservedPorts(requested.Listen, 3);
         var options = requested with

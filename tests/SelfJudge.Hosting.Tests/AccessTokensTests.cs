@@ -24,13 +24,13 @@ public sealed class AccessTokensTests : IDisposable
     }
 
     [Theory]
-    [InlineData("", " holds no token: write a line NAME ROLE TOKEN")]
+    [InlineData("", " holds no access token: write a line NAME ROLE TOKEN")]
     [InlineData($"ann {Token}", ":1: write NAME ROLE TOKEN, optionally followed by a limit of concurrent runs and a limit of prompts")]
     [InlineData($"ann submit {Token} 0", ":1: the limits of runs and prompts after the token must be 1 or more")]
     [InlineData($"ann submit {Token} 2 all", ":1: the limits of runs and prompts after the token must be 1 or more")]
     [InlineData($"\nann god {Token}", ":2: roles are metrics, look, submit, administer")]
     [InlineData($"ann 1 {Token}", ":1: roles are metrics, look, submit, administer")]
-    [InlineData("ann look secret", ":1: a token has 32 characters or more: 'openssl rand -hex 32' makes one")]
+    [InlineData("ann look secret", ":1: an access token has 32 characters or more: 'openssl rand -hex 32' makes one")]
     [InlineData($"ann look {Token}\nbob look {Token}", ":2: another line has the same token")]
     public void What_is_wrong_is_named_and_no_token_shown(string text, string problem) =>
         Assert.Equal(_folder.In("tokens") + problem, Assert.Throws<IOException>(() => Open(text)).Message);

@@ -40,38 +40,21 @@ public sealed partial class ArchitectureTests
     }
 
     [Fact]
-    public void No_namespaces_refer_to_each_other_in_a_circle()
+    public void No_folders_refer_to_each_other_in_a_circle()
     {
-        var files = Directory.GetFiles(Sources, "*.cs", SearchOption.AllDirectories)
-            .Where(IsOurs)
-            .Select(p => Comment().Replace(File.ReadAllText(p), ""))
-                .Select(text => (Folder: Namespace().Match(text).Groups[1].Value, Text: text)).ToList();
-        var types = files.SelectMany(f => Declared().Matches(f.Text).Select(m => (f.Folder, Type: m.Groups[1].Value)))
-            .ToLookup(t => t.Folder, t => t.Type);
-        var graph = files.GroupBy(f => f.Folder).ToDictionary(g => g.Key, g => g.SelectMany(f => UsedBy(f, types)).Distinct().ToList());
+        var files = (from path in Directory.GetFiles(Sources, "*.cs", SearchOption.AllDirectories).Where(IsOurs)
+                     let text = CommentOrText().Replace(File.ReadAllText(path), "")
+                     select (Folder: FolderOf(path), Space: Namespace().Match(text).Groups[1].Value, Text: text)).ToList();
+        var types = files.SelectMany(f => Declared().Matches(f.Text), (f, m) => (f, m)).ToLookup(t => t.m.Groups[1].Value, t => t.f);
+        var uses = from file in files
+                   let open = Import().Matches(file.Text).Select(m => m.Groups[1].Value).Append(file.Space).ToList()
+                   from used in Word().Matches(file.Text).SelectMany(word => types[word.Value])
+                   where used.Folder != file.Folder && open.Exists(o => $"{o}.".StartsWith($"{used.Space}.", StringComparison.Ordinal))
+                   group used.Folder by file.Folder;
+        var graph = uses.ToDictionary(g => g.Key, g => g.Distinct().ToList());
         Assert.True(graph.Count > 30, "the sources were not found");
         var circle = FindCircle(graph);
-        Assert.True(circle is null, $"a circle of namespaces: {string.Join(" -> ", circle ?? [])}");
-    }
-
-    // Folders that share a namespace need no imports, so the test above cannot see them. The list of exceptions may only shrink.
-    [Fact]
-    public void No_further_folders_of_one_namespace_use_each_other()
-    {
-        var folders = (from path in Directory.GetFiles(Sources, "*.cs", SearchOption.AllDirectories).Where(IsOurs)
-                       let text = Comment().Replace(File.ReadAllText(path), "")
-                       let name = Path.GetRelativePath(Sources, Path.GetDirectoryName(path)!).Replace('\\', '/')
-                       group text by (Name: name, Space: Namespace().Match(text).Value) into texts
-                       let all = string.Concat(texts)
-                       select (texts.Key.Name, texts.Key.Space, Types: Declared().Matches(all).Select(m => m.Groups[1].Value).ToList(),
-                           Words: Word().Matches(all).Select(m => m.Value).ToHashSet())).ToList();
-        var mutual = from one in folders
-                     join other in folders on one.Space equals other.Space
-                     where string.CompareOrdinal(one.Name, other.Name) < 0
-                     where one.Words.Overlaps(other.Types) && other.Words.Overlaps(one.Types)
-                     select $"{one.Name} {other.Name}";
-        Assert.Equal(File.ReadLines(Path.Combine(Path.GetDirectoryName(ThisFile())!, "mutual-folders.txt")),
-            mutual.Order(StringComparer.Ordinal));
+        Assert.True(circle is null, $"a circle of folders: {string.Join(" -> ", circle ?? [])}");
     }
 
     [Fact]
@@ -123,16 +106,9 @@ public sealed partial class ArchitectureTests
         return files;
     }
 
-    // Folders whose namespace is imported, or encloses this one, and of whose types one is mentioned.
-    private static IEnumerable<string> UsedBy((string Folder, string Text) file, ILookup<string, string> types)
-    {
-        var words = Word().Matches(file.Text).Select(m => m.Value).ToHashSet();
-        var open = Import().Matches(file.Text).Select(m => m.Groups[1].Value).ToHashSet();
-        return types.Select(t => t.Key).Where(folder => folder != file.Folder
-            && (open.Contains(folder) || open.Any(o => o.StartsWith(folder + ".", StringComparison.Ordinal))
-                || file.Folder.StartsWith(folder + ".", StringComparison.Ordinal))
-            && types[folder].Any(words.Contains));
-    }
+    // Blocks declare the weights that they compute with, so they count as one folder with the decoder's weights.
+    private static string FolderOf(string file) => Path.GetRelativePath(Sources, Path.GetDirectoryName(file)!).Replace('\\', '/')
+        .Replace("Decoders/Blocks", "Decoders", StringComparison.Ordinal);
 
     private static List<string>? FindCircle(IReadOnlyDictionary<string, List<string>> graph)
     {
@@ -160,8 +136,8 @@ public sealed partial class ArchitectureTests
     [GeneratedRegex("""ProjectReference Include="[^"]*/([\w.]+)\.csproj""")]
     private static partial Regex Referred();
 
-    [GeneratedRegex(@"//[^\n]*")]
-    private static partial Regex Comment();
+    [GeneratedRegex(@"(?s:""{3}.*?""{3})|//[^\n]*|(?<!\$)""[\w ,=()$]*[""]")]
+    private static partial Regex CommentOrText();
 
     [GeneratedRegex(@"^namespace ([\w.]+);", RegexOptions.Multiline)]
     private static partial Regex Namespace();
@@ -172,7 +148,7 @@ public sealed partial class ArchitectureTests
     [GeneratedRegex(@"^using ([\w.]+);$")]
     private static partial Regex AnyImport();
 
-    [GeneratedRegex(@"\w+")]
+    [GeneratedRegex(@"(?<![\w.])\w+")]
     private static partial Regex Word();
 
     [GeneratedRegex(@"^(?:(?:public|internal|sealed|static|abstract|readonly|partial|ref|unsafe)\s+)*"

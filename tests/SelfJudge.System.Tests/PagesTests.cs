@@ -60,7 +60,7 @@ public sealed class PagesTests : IDisposable
         if (!OperatingSystem.IsWindows())
             File.SetUnixFileMode(tokens, UnixFileMode.UserRead);
         var unbounded = await ConsoleProcess.Run(Programs.Silo, _folder.Path, "--no-model-host", "--tokens", tokens);
-        Assert.StartsWith("a token that may submit needs --runs-root", unbounded.Errors, StringComparison.Ordinal);
+        Assert.StartsWith("an access token that may submit needs --runs-root", unbounded.Errors, StringComparison.Ordinal);
 
         await using var silo = await Silo.Start(_folder, "--tokens", tokens, "--runs-root", "runs");
         using var http = new HttpClient { BaseAddress = new Uri(silo.Pages) };

@@ -4,6 +4,7 @@ using SelfJudge.Abstractions;
 using SelfJudge.Preferences.Evaluation;
 using SelfJudge.Preferences.Judging;
 using SelfJudge.Preferences.Sampling;
+using SelfJudge.Preferences.Serialization;
 using SelfJudge.Preferences.Templates;
 using SelfJudge.Preferences.Tournaments;
 
@@ -22,13 +23,10 @@ internal sealed record PromptResult(int Index, string Job, IReadOnlyList<PromptT
     public const string Beginning = "{\"index\":";
 
     /// <summary>How results are written and read.</summary>
-    public static readonly JsonSerializerOptions Json = new()
+    public static readonly JsonSerializerOptions Json = new(JsonStyle.Strict)
     {
-        PropertyNamingPolicy = JsonNamingPolicy.SnakeCaseLower,
         Encoder = System.Text.Encodings.Web.JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
         Converters = { new SnakeCaseEnums() },
-        RespectRequiredConstructorParameters = true,
-        RespectNullableAnnotations = true,
     };
 
     /// <summary>The same for a file that holds one object.</summary>

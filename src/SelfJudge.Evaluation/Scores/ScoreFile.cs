@@ -4,6 +4,7 @@ using SelfJudge.Answering;
 using SelfJudge.Answering.Replies;
 using SelfJudge.Preferences.Data;
 using SelfJudge.Preferences.Losses;
+using SelfJudge.Preferences.Serialization;
 
 namespace SelfJudge.Evaluation.Scores;
 
@@ -11,8 +12,6 @@ namespace SelfJudge.Evaluation.Scores;
 internal static class ScoreFile
 {
     private const int ChunkRows = 32;
-
-    private static readonly JsonSerializerOptions Json = new() { PropertyNamingPolicy = JsonNamingPolicy.SnakeCaseLower };
 
     public static async Task<(ScoreMeans Means, RecordedDifference Recorded)> Write(ModelClient loaded, IEnumerable<ScoredRow> rows,
         bool verbatim, double beta, string output, CancellationToken cancellation)
@@ -42,7 +41,7 @@ internal static class ScoreFile
                         if (!double.IsFinite(score.Sigmoid + score.Hinge + score.Ipo))
                             throw new UserError($"row {score.Row}: the model gives no finite log-probability (chosen {chosen.LogProb}, "
                                 + $"rejected {rejected.LogProb})");
-                        await file.WriteLineAsync(JsonSerializer.Serialize(score, Json));
+                        await file.WriteLineAsync(JsonSerializer.Serialize(score, JsonStyle.SnakeCase));
                         total = total.Add(score);
                         difference = difference.With(score, chunk[i].Recorded);
                         count++;
@@ -51,7 +50,7 @@ internal static class ScoreFile
                     }
                 }
                 total = total.Over(count);
-                await file.WriteLineAsync(JsonSerializer.Serialize(new { Mean = total, Rows = count }, Json));
+                await file.WriteLineAsync(JsonSerializer.Serialize(new { Mean = total, Rows = count }, JsonStyle.SnakeCase));
             }
             File.Move(temporary, output, overwrite: true);
         }

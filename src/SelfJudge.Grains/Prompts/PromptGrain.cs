@@ -27,7 +27,7 @@ public sealed partial class PromptGrain(PromptGrainOptions options, Serializer s
     // A memory stream drops a message above 1 MiB together with all messages read beside it, and delivers up to 128 in one call.
     private const int MostStreamedBytes = 256 << 10;
 
-    private readonly Dictionary<(long Epoch, int Step), Handover> _unacknowledged = [];
+    private readonly Dictionary<(long Epoch, int Step), Delivery> _unacknowledged = [];
     private ((long Epoch, int Step)? At, Task<PromptOutcome>? Outcome) _play; // At is set in training
     private PromptWait _wait;
     private PromptView? _latest;
@@ -61,8 +61,8 @@ public sealed partial class PromptGrain(PromptGrainOptions options, Serializer s
                     Forget(handedOver);
                 _play = (at, play = PlayOnce(request, cancellation));
             }
-            else if (at is { } played && _unacknowledged.TryGetValue(played, out var handover))
-                await Publish(handover.Batch);
+            else if (at is { } played && _unacknowledged.TryGetValue(played, out var delivery))
+                await Publish(delivery.Batch);
             try
             {
                 var outcome = await play!;
@@ -158,9 +158,9 @@ public sealed partial class PromptGrain(PromptGrainOptions options, Serializer s
                 Shown = request.Index < training.ShownPrompts
                     ? new ShownPrompt(sampled.Completions, played) { PromptIds = sampled.PromptIds } : null,
             };
-            var handover = _unacknowledged[(training.Epoch, training.Step)] = new Handover(batch);
+            var delivery = _unacknowledged[(training.Epoch, training.Step)] = new Delivery(batch);
             var again = new GrainTimerCreationOptions(options.ResendAfter, options.ResendAfter) { Interleave = true, KeepAlive = true };
-            handover.Timer = this.RegisterGrainTimer(Resend, handover, again);
+            delivery.Timer = this.RegisterGrainTimer(Resend, delivery, again);
             await Publish(batch);
         }
         return new PromptOutcome(request.Index, sampled.Completions, compared.Bracket, compared.Priors)
@@ -202,18 +202,18 @@ public sealed partial class PromptGrain(PromptGrainOptions options, Serializer s
         new(completions.Count, completions.Sum(c => c.Ids.Length), completions.Min(c => c.Ids.Length), completions.Max(c => c.Ids.Length),
         completions.Count(c => c.Finish == FinishReason.Stop), -completions.Sum(c => c.LogProbs.Sum(p => (double)p)));
 
-    private async Task Resend(Handover handover, CancellationToken cancellation)
+    private async Task Resend(Delivery delivery, CancellationToken cancellation)
     {
-        if (_unacknowledged.GetValueOrDefault((handover.Batch.Epoch, handover.Batch.Step)) != handover)
+        if (_unacknowledged.GetValueOrDefault((delivery.Batch.Epoch, delivery.Batch.Step)) != delivery)
             return;
-        if (++handover.Resent <= options.ResendLimit)
+        if (++delivery.Resent <= options.ResendLimit)
         {
-            await Publish(handover.Batch);
+            await Publish(delivery.Batch);
             return;
         }
         // The run has ended silently, or failed and was abandoned. If the prompt is played again, the same seeds give the same samples.
         LogGivenUp(this.GetPrimaryKeyString(), options.ResendLimit);
-        await Acknowledge(handover.Batch.Step, handover.Batch.Epoch);
+        await Acknowledge(delivery.Batch.Step, delivery.Batch.Epoch);
         if (_unacknowledged.Count == 0 && _play.Outcome is not { IsCompleted: false })
             DeactivateOnIdle();
     }
@@ -224,11 +224,11 @@ public sealed partial class PromptGrain(PromptGrainOptions options, Serializer s
 
     private void Forget((long Epoch, int Step) handedOver)
     {
-        if (_unacknowledged.Remove(handedOver, out var handover))
-            handover.Timer?.Dispose();
+        if (_unacknowledged.Remove(handedOver, out var delivery))
+            delivery.Timer?.Dispose();
     }
 
-    private sealed class Handover(TripletBatch batch)
+    private sealed class Delivery(TripletBatch batch)
     {
         public TripletBatch Batch { get; } = batch;
         public IGrainTimer? Timer { get; set; }

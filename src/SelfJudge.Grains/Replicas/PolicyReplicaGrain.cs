@@ -11,7 +11,7 @@ using SelfJudge.Modeling.Sampling;
 using SelfJudge.Modeling.Tokenizers;
 using SelfJudge.Preferences.Sampling;
 using SelfJudge.Preferences.Templates;
-using SelfJudge.Runs.Judging;
+using SelfJudge.Runs.Models;
 using SelfJudge.Runs.Stages;
 
 namespace SelfJudge.Grains.Replicas;

@@ -40,7 +40,7 @@ internal sealed class RunExecution(string runId, RunRequest request, Recipe reci
     public RunRequest Request => request;
     public Recipe Recipe => recipe;
     public ChatJudges Judges { get; init; } = new();
-    public GraderKind Graders => field ??= Judges.Graders.Storing(new GradeLog(_folder.Grades), Recipe);
+    public GraderKind Graders => field ??= Judges.Graders.Storing(new GraderScoreLog(_folder.Grades), Recipe);
     public bool IsOver { get; set; }
     public bool IsCancelled { get; private set; }
 

@@ -22,6 +22,7 @@ internal sealed class GradientGathering(string run, StageTraining stage, IGrainF
     public async Task<PreferenceObjective> Gather(PreferenceObjective step, IReadOnlyList<StageHost> others,
         Func<long, Task<TrainedWeights>> published)
     {
+        checkOpen();
         var version = stage.PolicyVersion;
         var weights = others.Count == 0 ? "" : (await published(version)).Hash;
         return await StepShards.Gather(step, stage.Stage.Optimizer.Shards, Own, [.. others.Select(Other)]);

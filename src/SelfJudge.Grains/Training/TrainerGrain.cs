@@ -10,7 +10,6 @@ using SelfJudge.Grains.Monitoring;
 using SelfJudge.Grains.Placement;
 using SelfJudge.Grains.Prompts;
 using SelfJudge.Modeling.Hosting;
-using SelfJudge.Modeling.Learning.Objectives;
 using SelfJudge.Preferences.Evaluation;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Runs.Folders;
@@ -151,10 +150,8 @@ public sealed partial class TrainerGrain(
         _at = _at.Begin();
         var shards = new GradientGathering(Run, stage, GrainFactory, host.Time, options.GradientTimeout, () => CheckOpen(stage),
             cancellation);
-        var teaching = stage.Teach(batches, RemoteGrader.OfRun(GrainFactory, Run), cancellation);
-        var learned = stage.Prepare(batches, teaching is null ? null : await WithinStep(stage, teaching));
-        if (stage.Stage.Optimizer.Shards > 1 && learned.Objective is PreferenceObjective objective)
-            learned = learned with { Objective = await WithinStep(stage, shards.Gather(objective, others, v => Published(stage, v))) };
+        var learned = await WithinStep(stage, stage.Prepare(batches, RemoteGrader.OfRun(GrainFactory, Run),
+            objective => shards.Gather(objective, others, v => Published(stage, v)), cancellation));
         var (version, training) = stage.BeginOnTriplets(learned, NewDuplicates(inbox));
         _outcome = End();
         // Request the weights before the next samples, so that they are ready when the other hosts ask.

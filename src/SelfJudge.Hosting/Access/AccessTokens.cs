@@ -45,7 +45,7 @@ public sealed class AccessTokens
             if (tokens.Add(parts) is { } problem)
                 throw new IOException($"{file}:{index + 1}: {problem}");
         }
-        return tokens._callers.Count > 0 ? tokens : throw new IOException($"{file} holds no token: write a line NAME ROLE TOKEN");
+        return tokens._callers.Count > 0 ? tokens : throw new IOException($"{file} holds no access token: write a line NAME ROLE TOKEN");
     }
 
     /// <summary>Whether any of them may have runs made.</summary>
@@ -64,7 +64,7 @@ public sealed class AccessTokens
             null, null];
         if (quota.Contains(0))
             return "the limits of runs and prompts after the token must be 1 or more";
-        return token.Length < Shortest ? $"a token has {Shortest} characters or more: 'openssl rand -hex 32' makes one"
+        return token.Length < Shortest ? $"an access token has {Shortest} characters or more: 'openssl rand -hex 32' makes one"
             : _callers.TryAdd(HashOf(token), new Caller(name, known, new CallerQuota(quota[0], quota[1]))) ? null
             : "another line has the same token";
     }

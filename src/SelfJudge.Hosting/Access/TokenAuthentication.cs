@@ -1,7 +1,6 @@
 using System.Net.Http.Headers;
 using System.Security.Claims;
 using System.Text;
-using System.Text.Encodings.Web;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
@@ -40,7 +39,7 @@ internal sealed partial class TokenAuthentication(IOptionsMonitor<Authentication
     protected override Task HandleChallengeAsync(AuthenticationProperties properties)
     {
         Response.StatusCode = StatusCodes.Status401Unauthorized;
-        Response.Headers.WWWAuthenticate = "Basic realm=\"SelfJudge: your token as the password\", charset=\"UTF-8\"";
+        Response.Headers.WWWAuthenticate = "Basic realm=\"SelfJudge: your access token as the password\", charset=\"UTF-8\"";
         return Response.WriteAsync("A token is required: enter it as the password in a browser, or send the header 'Authorization: Bearer "
             + "TOKEN'.\n");
     }

@@ -1,16 +1,11 @@
 using System.Text.Json;
 using SelfJudge.Abstractions;
 using SelfJudge.Answering;
-using SelfJudge.Answering.Models;
 using SelfJudge.Modeling.Checkpoints;
 using SelfJudge.Preferences.Templates;
 using SelfJudge.Runs.Folders;
 
 namespace SelfJudge.Hosting;
-
-/// <summary>A model that answers a batch.</summary>
-/// <param name="Samples">The size of its tournaments, unless a request names another.</param>
-internal sealed record BatchModel(string Name, SubmittedModel Model, int Samples);
 
 /// <summary>How a batch is answered. It is stored with the batch, so that any silo can go on with it.</summary>
 /// <param name="Fingerprints">Of the models' folders when the batch was made.</param>

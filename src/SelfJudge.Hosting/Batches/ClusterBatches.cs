@@ -21,7 +21,7 @@ internal static class ClusterBatches
         {
             if (input.Lines != count)
                 throw new UserError($"{prompts.Name} changed while it was read: submit it again");
-            var id = JobIds.NewBatch();
+            var id = JobIds.OfNewBatch();
             await grains.GetGrain<IBatchGrain>(id).Start(new BatchRequest(input, $"best of {samples} by {name}", plan.ToJson()));
             return id;
         }

@@ -8,9 +8,9 @@ internal static partial class JobIds
 {
     private const int Digits = 12;
 
-    public static string NewBatch() => "batch_" + RandomNumberGenerator.GetHexString(Digits, lowercase: true);
+    public static string OfNewBatch() => "batch_" + RandomNumberGenerator.GetHexString(Digits, lowercase: true);
 
-    public static string NewFile() => "file-" + RandomNumberGenerator.GetHexString(Digits, lowercase: true);
+    public static string OfNewFile() => "file-" + RandomNumberGenerator.GetHexString(Digits, lowercase: true);
 
     public static bool IsBatch(string text) => Batch().IsMatch(text);
 

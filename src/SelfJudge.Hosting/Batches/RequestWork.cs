@@ -13,7 +13,7 @@ internal sealed class RequestWork(string batch, BatchPlan plan, IGrainFactory gr
 {
     public const string Chat = "/v1/chat/completions", Completions = "/v1/completions";
 
-    private readonly ServedModels _models = ServedModels.Of(plan);
+    private readonly ServedModels _models = ServedModels.Of(plan.Models);
 
     public Task Open() => _models.Open(grains);
 

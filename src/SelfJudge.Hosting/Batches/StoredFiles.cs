@@ -12,7 +12,7 @@ internal static class StoredFiles
     public static async Task<StoredFile> Upload(this IGrainFactory grains, string name, string owner, DateTimeOffset now,
         IAsyncEnumerable<string> lines, CancellationToken cancellation)
     {
-        var file = new StoredFile(JobIds.NewFile(), name, owner, now, 0, 0, 0);
+        var file = new StoredFile(JobIds.OfNewFile(), name, owner, now, 0, 0, 0);
         var grain = grains.GetGrain<IStoredFileGrain>(file.Id);
         try
         {

@@ -3,6 +3,7 @@ using SelfJudge.Answering;
 using SelfJudge.CommandLine;
 using SelfJudge.Modeling.Files;
 using SelfJudge.Modeling.Tensors;
+using SelfJudge.Preferences.Serialization;
 using SelfJudge.Runs.Folders;
 
 namespace SelfJudge.Hosting;
@@ -62,8 +63,7 @@ internal static class LocalCluster
     /// <summary>What <c>--cluster</c> calls it.</summary>
     public const string Name = "local";
 
-    private static readonly JsonSerializerOptions Json =
-        new() { WriteIndented = true, PropertyNamingPolicy = JsonNamingPolicy.SnakeCaseLower };
+    private static readonly JsonSerializerOptions Json = new(JsonStyle.SnakeCase) { WriteIndented = true };
 
     public static string Folder => Path.Combine(KnownRuns.StateFolder, "cluster");
     public static string Storage => Path.Combine(Folder, "grains.db");

@@ -3,7 +3,6 @@ using SelfJudge.Answering;
 using SelfJudge.CommandLine;
 using SelfJudge.Modeling.Hosting;
 using SelfJudge.Modeling.Tensors;
-using SelfJudge.Preferences.Settings;
 
 namespace SelfJudge.Hosting;
 
@@ -17,7 +16,7 @@ internal sealed class ModelHostChoice
     };
     private readonly Option<bool> _none = new("--no-model-host") { Description = "Coordinate only: run grains, but no models." };
     private readonly Option<int?> _workers = Options.OptionalNumber<int>("--workers",
-        new SettingAttribute("Threads among which the model host divides a batch. The default is one for each core.")
+        new SettingAttribute("Threads among which the model host divides a pass. The default is one for each core.")
         {
             AtLeast = 1,
             AtMost = 1024,

@@ -4,6 +4,7 @@ using System.Text.RegularExpressions;
 using SelfJudge.Modeling.Decoders;
 using SelfJudge.Modeling.Files;
 using SelfJudge.Modeling.Tensors;
+using SelfJudge.Preferences.Serialization;
 using static TorchSharp.torch;
 
 namespace SelfJudge.Modeling.Checkpoints;
@@ -25,8 +26,6 @@ public static class AdapterFolder
         "use_rslora", "init_lora_weights", "qalora_group_size", "megatron_core", "eva_config", "runtime_config", "exclude_modules",
         "layers_to_transform", "layers_pattern", "fan_in_fan_out",
     ];
-
-    private static readonly JsonSerializerOptions Indented = new() { WriteIndented = true };
 
     public static bool IsAdapter(string folder) => File.Exists(Path.Combine(folder, ConfigFile));
 
@@ -220,7 +219,7 @@ public static class AdapterFolder
             ["layers_to_transform"] = null,
             ["layers_pattern"] = null,
             ["revision"] = hub?.Commit,
-        }.ToJsonString(Indented));
+        }.ToJsonString(JsonStyle.Indented));
         SafeTensors.Write(Path.Combine(folder, WeightsFile),
             config.IsOfTextPart ? [.. weights.Select(array => array with { Name = Multimodal.AdapterName(array.Name) })] : weights);
     }

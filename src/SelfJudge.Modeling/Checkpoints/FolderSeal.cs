@@ -2,6 +2,7 @@ using System.IO.Hashing;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using SelfJudge.Preferences.Serialization;
 
 namespace SelfJudge.Modeling.Checkpoints;
 
@@ -16,14 +17,8 @@ public static class FolderSeal
 
     private const int Version = 1;
 
-    private static readonly JsonSerializerOptions Json = new()
-    {
-        WriteIndented = true,
-        PropertyNamingPolicy = JsonNamingPolicy.SnakeCaseLower,
-        UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow,
-        RespectNullableAnnotations = true,
-        RespectRequiredConstructorParameters = true
-    };
+    private static readonly JsonSerializerOptions Json =
+        new(JsonStyle.Strict) { WriteIndented = true, UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow };
 
     /// <summary>What a file must be to be trusted.</summary>
     private sealed record FileSeal(long Length, string Hash);

@@ -1,9 +1,9 @@
 using System.Globalization;
-using System.Text.Json;
 using System.Text.Json.Nodes;
 using SelfJudge.Modeling.Decoders;
 using SelfJudge.Modeling.Files;
 using SelfJudge.Modeling.Tokenizers;
+using SelfJudge.Preferences.Serialization;
 
 namespace SelfJudge.Modeling.Checkpoints;
 
@@ -15,7 +15,6 @@ internal static class HuggingFaceFiles
         Origin = "\n## Where it comes from\n\n", Base = "base_model: ";
 
     private static readonly string[] Named = ["bos_token", "eos_token", "unk_token", "pad_token"];
-    private static readonly JsonSerializerOptions Indented = new() { WriteIndented = true };
 
     /// <summary>Adds what is missing beside a model's tokenizer.</summary>
     /// <exception cref="InvalidDataException">The tokenizer is not supported.</exception>
@@ -127,7 +126,7 @@ internal static class HuggingFaceFiles
 
     private static bool Write(string folder, string name, JsonObject json)
     {
-        File.WriteAllText(Path.Combine(folder, name), json.ToJsonString(Indented));
+        File.WriteAllText(Path.Combine(folder, name), json.ToJsonString(JsonStyle.Indented));
         return true;
     }
 }

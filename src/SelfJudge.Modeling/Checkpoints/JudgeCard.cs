@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using SelfJudge.Modeling.Files;
+using SelfJudge.Preferences.Serialization;
 using SelfJudge.Preferences.Templates;
 
 namespace SelfJudge.Modeling.Checkpoints;
@@ -15,13 +16,7 @@ public static partial class JudgeCard
 
     private const string Pointwise = "pointwise";
 
-    private static readonly JsonSerializerOptions Json = new()
-    {
-        WriteIndented = true,
-        PropertyNamingPolicy = JsonNamingPolicy.SnakeCaseLower,
-        RespectNullableAnnotations = true,
-        RespectRequiredConstructorParameters = true,
-    };
+    private static readonly JsonSerializerOptions Json = new(JsonStyle.Strict) { WriteIndented = true };
 
     /// <summary>Writes the card if the templates are pointwise.</summary>
     /// <param name="templates">Names, or paths of files.</param>

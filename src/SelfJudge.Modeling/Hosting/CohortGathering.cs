@@ -20,14 +20,14 @@ internal sealed class CohortGathering(TimeSpan timeout, TimeProvider time)
             && (first.GetType() != work.GetType() || first.Model != work.Model || first.Cohort!.Size != cohort.Size))
         {
             work.Fail(new ArgumentException(
-                $"batch '{cohort.Key}' is of {first.Cohort!.Size} requests of one kind to '{first.Model}', and this one is another"));
+                $"cohort '{cohort.Key}' is of {first.Cohort!.Size} requests of one kind to '{first.Model}', and this one is another"));
             return null;
         }
         // A member that comes again, after a caller's retry, takes the place of its first coming.
         if (gathered.Members.FindIndex(m => m.Cohort!.Ordinal == cohort.Ordinal) is var at and >= 0)
         {
             gathered.Members[at].Fail(new OperationCanceledException(
-                $"request {cohort.Ordinal} of batch '{cohort.Key}' was asked for again"));
+                $"request {cohort.Ordinal} of cohort '{cohort.Key}' was asked for again"));
             gathered.Members.RemoveAt(at);
         }
         gathered.Members.Add(work);
@@ -66,7 +66,7 @@ internal sealed class CohortGathering(TimeSpan timeout, TimeProvider time)
         foreach (var abandoned in members.Where(m => m.IsAbandoned).ToList())
         {
             abandoned.Fail(new OperationCanceledException(
-                $"request {abandoned.Cohort!.Ordinal} of batch '{abandoned.Cohort.Key}' was abandoned"));
+                $"request {abandoned.Cohort!.Ordinal} of cohort '{abandoned.Cohort.Key}' was abandoned"));
             members.Remove(abandoned);
         }
     }

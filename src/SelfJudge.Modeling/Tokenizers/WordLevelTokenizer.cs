@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using SelfJudge.Modeling.Files;
+using SelfJudge.Preferences.Serialization;
 
 namespace SelfJudge.Modeling.Tokenizers;
 
@@ -11,8 +12,6 @@ public sealed class WordLevelTokenizer : TextTokenizer
 {
     public const string EndOfText = "</s>";
     public const string Unknown = "<unk>";
-
-    private static readonly JsonSerializerOptions Indented = new() { WriteIndented = true };
 
     private readonly Dictionary<string, int> _ids;
     private readonly string[] _words;
@@ -130,7 +129,7 @@ public sealed class WordLevelTokenizer : TextTokenizer
             ["unk_token"] = Unknown,
             ["clean_up_tokenization_spaces"] = false,
         };
-        File.WriteAllText(Path.Combine(folder, "tokenizer.json"), tokenizer.ToJsonString(Indented));
-        File.WriteAllText(Path.Combine(folder, "tokenizer_config.json"), config.ToJsonString(Indented));
+        File.WriteAllText(Path.Combine(folder, "tokenizer.json"), tokenizer.ToJsonString(JsonStyle.Indented));
+        File.WriteAllText(Path.Combine(folder, "tokenizer_config.json"), config.ToJsonString(JsonStyle.Indented));
     }
 }

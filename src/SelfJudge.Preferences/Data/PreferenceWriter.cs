@@ -1,8 +1,8 @@
-using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Parquet;
 using Parquet.Serialization;
+using SelfJudge.Preferences.Serialization;
 using SelfJudge.Preferences.Templates;
 
 namespace SelfJudge.Preferences.Data;
@@ -12,8 +12,6 @@ public static class PreferenceWriter
 {
     private const string Parquet = ".parquet";
     private const int RowGroupSize = 10_000; // Readers hold a group of rows in memory.
-
-    private static readonly JsonSerializerOptions Json = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     /// <summary>How the names of files end that can be written: JSON Lines and Parquet.</summary>
     public static IReadOnlyList<string> Extensions { get; } = [".jsonl", Parquet];
@@ -40,7 +38,7 @@ public static class PreferenceWriter
         else
             foreach (var row in counted)
             {
-                JsonSerializer.Serialize(stream, row, Json);
+                JsonSerializer.Serialize(stream, row, JsonStyle.Unescaped);
                 stream.WriteByte((byte)'\n');
             }
         return count;

@@ -30,11 +30,6 @@ public static class ScoredRows
     private const ulong Seed = 1; // draws the rejected response of a row of UltraFeedback as a run of the first seed does
 
     private static readonly string[] ResponseKeys = ["chosen", "rejected"];
-    private static readonly string[] IdKeys = ["prompt_ids", "chosen_ids", "rejected_ids"];
-    private static readonly string[] LogProbKeys = ["policy_chosen_logp", "policy_rejected_logp", "ref_chosen_logp", "ref_rejected_logp"];
-
-    /// <summary>The keys that are read here and nowhere else.</summary>
-    internal static IEnumerable<string> Columns => IdKeys.Concat(LogProbKeys);
 
     /// <param name="path">A file of any kind that training takes, or a folder of such.</param>
     /// <param name="verbatim">Keep every character: a dialogue's prompt is one turn of text. Else it is split into its turns, and white
@@ -101,12 +96,12 @@ public static class ScoredRows
     private static ScoredIds? Ids(JsonElement json, int? vocabulary, Func<string, DataException> bad)
     {
         // A column of a Parquet file that has them for other rows is null.
-        var there = IdKeys.Count(k => json.Value(k) is not null);
+        var there = RowLayouts.IdKeys.Count(k => json.Value(k) is not null);
         if (there == 0)
             return null;
-        if (there < IdKeys.Length)
-            throw bad($"the row has some of {string.Join(", ", IdKeys.Select(k => $"\"{k}\""))}, but not all");
-        var ids = IdKeys.Select(key => Array(json.GetProperty(key), key, vocabulary, bad)).ToArray();
+        if (there < RowLayouts.IdKeys.Length)
+            throw bad($"the row has some of {string.Join(", ", RowLayouts.IdKeys.Select(k => $"\"{k}\""))}, but not all");
+        var ids = RowLayouts.IdKeys.Select(key => Array(json.GetProperty(key), key, vocabulary, bad)).ToArray();
         return ids[0].Length == 0 ? throw bad("\"prompt_ids\" is empty: nothing predicts a response's first token")
             : new ScoredIds(ids[0], ids[1], ids[2]);
     }
@@ -128,7 +123,7 @@ public static class ScoredRows
 
     private static RecordedLogProbs? Recorded(JsonElement json)
     {
-        double?[] found = [.. LogProbKeys.Select(key =>
+        double?[] found = [.. RowLayouts.LogProbKeys.Select(key =>
             json.Value(key) is { ValueKind: JsonValueKind.Number } value ? value.GetDouble() : (double?)null)];
         return found is [{ } chosen, { } rejected, { } referenceChosen, { } referenceRejected]
             ? new RecordedLogProbs(chosen, rejected, referenceChosen, referenceRejected) : null;

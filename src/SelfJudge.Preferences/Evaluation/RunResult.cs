@@ -2,6 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using SelfJudge.Preferences.Judging;
 using SelfJudge.Preferences.Recipes;
+using SelfJudge.Preferences.Serialization;
 using SelfJudge.Preferences.Tournaments;
 
 namespace SelfJudge.Preferences.Evaluation;
@@ -9,10 +10,9 @@ namespace SelfJudge.Preferences.Evaluation;
 /// <summary>What a run came to: the content of <c>result.json</c>, keys in snake_case.</summary>
 public sealed record RunResult
 {
-    private static readonly JsonSerializerOptions Json = new()
+    private static readonly JsonSerializerOptions Json = new(JsonStyle.SnakeCase)
     {
         WriteIndented = true,
-        PropertyNamingPolicy = JsonNamingPolicy.SnakeCaseLower,
         NumberHandling = JsonNumberHandling.AllowNamedFloatingPointLiterals,
         Converters = { new SnakeCaseEnums() },
     };

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using SelfJudge.Preferences.Serialization;
 using SelfJudge.Preferences.Statistics;
 
 namespace SelfJudge.Preferences.Evaluation;
@@ -8,8 +9,7 @@ namespace SelfJudge.Preferences.Evaluation;
 public sealed record SeedsResult(IReadOnlyList<ulong> Seeds, Estimate TotalSeconds, Estimate? JudgeAccuracy,
     IReadOnlyList<SeedsPolicyResult> Policies)
 {
-    private static readonly JsonSerializerOptions Json =
-        new() { WriteIndented = true, PropertyNamingPolicy = JsonNamingPolicy.SnakeCaseLower };
+    private static readonly JsonSerializerOptions Json = new(JsonStyle.SnakeCase) { WriteIndented = true };
 
     /// <summary>The mean accuracy of choosing the longer response on the judge's pairs; null where no judge was measured.</summary>
     public double? LengthBaseline { get; init; }

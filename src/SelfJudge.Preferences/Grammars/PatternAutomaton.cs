@@ -8,8 +8,9 @@ internal sealed class PatternAutomaton
 {
     private const int MostSteps = 250_000, StepsOfSet = 400, LongestPattern = 4000;
 
-    // Engines disagree on unusual white space and on characters beyond 16 bits, so a text with a pattern has none.
-    private const string Unusual = @"\x00-\x08\x0b-\x1f\x85\xa0\u1680\u2000-\u200a\u2028\u2029\u202f\u205f\u3000\ufeff\ud800-\udfff";
+    // Engines disagree on unusual white space and on characters beyond 16 bits, and .NET's \w has İ. A text with a pattern has none.
+    private const string Unusual =
+        @"\u0130\x00-\x08\x0b-\x1f\x85\xa0\u1680\u2000-\u200a\u2028\u2029\u202f\u205f\u3000\ufeff\ud800-\udfff";
 
     private static readonly string AllCharacters = new([.. Enumerable.Range(0, char.MaxValue + 1).Select(code => (char)code)]);
 

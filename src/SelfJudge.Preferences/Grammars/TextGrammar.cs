@@ -1,6 +1,6 @@
 using System.Text;
-using System.Text.Encodings.Web;
 using System.Text.Json;
+using SelfJudge.Preferences.Serialization;
 
 namespace SelfJudge.Preferences.Grammars;
 
@@ -15,12 +15,10 @@ internal sealed class TextGrammar(GrammarBuilder nodes)
 
     private const string Hex = "0123456789abcdefABCDEF";
 
-    private static readonly JsonSerializerOptions Plain = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
-
     private readonly Dictionary<(object? What, char Quote), GrammarNode> _rules = [];
     private readonly Dictionary<string, PatternAutomaton?> _automata = [];
 
-    public static string Json<T>(T value) => JsonSerializer.Serialize(value, Plain);
+    public static string Json<T>(T value) => JsonSerializer.Serialize(value, JsonStyle.Unescaped);
 
     public GrammarNode Constant(string text, Notation notation, GrammarNode next) => Quoted(notation, next, (quote, end) =>
         nodes.Literal(quote == Raw ? text : quote == '"' ? Json(text)[1..^1] : Json(text)[1..^1].Replace("'", @"\'"), end));

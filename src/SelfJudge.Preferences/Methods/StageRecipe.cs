@@ -38,7 +38,7 @@ public sealed record StageRecipe
     [Setting("Share of the steps in which the learning rate rises to its peak.", AtLeast = 0, AtMost = 1)]
     public double Warmup { get; init; }
 
-    [Setting("AdamW and its batches.")]
+    [Setting("AdamW and its passes.")]
     public OptimizerRecipe Optimizer { get; init; } = new();
 
     [Setting("Train a LoRA adapter of this shape. Without it, all weights are trained.")]
@@ -212,7 +212,7 @@ public sealed record OptimizerRecipe
         + "gradients only by rounding.")]
     public bool SharePrefixes { get; init; }
 
-    [Setting("A CPU's cores compute each batch together, instead of a batch each. Memory and results then do not depend on their number. "
+    [Setting("A CPU's cores compute each pass together, instead of a pass each. Memory and results then do not depend on their number. "
         + "It is slower for tiny models. The default is true from revision 3 on.")]
     public bool? SharePasses { get; init; }
 

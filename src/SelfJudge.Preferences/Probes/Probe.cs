@@ -1,5 +1,6 @@
 using System.Text.Json;
 using SelfJudge.Preferences.Judging;
+using SelfJudge.Preferences.Serialization;
 using SelfJudge.Preferences.Statistics;
 
 namespace SelfJudge.Preferences.Probes;
@@ -38,12 +39,9 @@ internal sealed record Probe
     // Different words of an answer that its prompt lacks. More earn nothing, so length as such does not win.
     private const int EnoughWords = 24;
 
-    private static readonly JsonSerializerOptions Json = new()
+    private static readonly JsonSerializerOptions Json = new(JsonStyle.Strict)
     {
-        PropertyNamingPolicy = JsonNamingPolicy.SnakeCaseLower,
         Converters = { new System.Text.Json.Serialization.JsonStringEnumConverter(JsonNamingPolicy.SnakeCaseLower, false) },
-        RespectNullableAnnotations = true,
-        RespectRequiredConstructorParameters = true,
     };
 
     /// <summary>Changes when stored heads would mean something else, for example after another question.</summary>

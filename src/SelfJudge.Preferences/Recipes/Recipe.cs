@@ -23,7 +23,7 @@ public sealed record Recipe
         AtLeast = Revisions.First, AtMost = Revisions.Latest)]
     public int Revision { get; init; } = Revisions.Second;
 
-    [Setting("Batch a step's requests in a fixed way, so that a run on a CPU repeats bit for bit.")]
+    [Setting("Group a step's requests in a fixed way, so that a run on a CPU repeats bit for bit.")]
     public bool Deterministic { get; init; } = true;
 
     [Setting("Where prompts and preference pairs come from.")]

@@ -1,9 +1,9 @@
 using System.Collections;
 using System.Globalization;
-using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using SelfJudge.Preferences.Methods;
+using SelfJudge.Preferences.Serialization;
 using SelfJudge.Preferences.Settings;
 
 namespace SelfJudge.Preferences.Recipes;
@@ -12,8 +12,7 @@ namespace SelfJudge.Preferences.Recipes;
 /// not in it.</summary>
 public static class RecipeSchema
 {
-    private static readonly JsonSerializerOptions Written =
-        new() { WriteIndented = true, Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
+    private static readonly JsonSerializerOptions Written = new(JsonStyle.Unescaped) { WriteIndented = true };
 
     /// <summary>The schema as JSON.</summary>
     public static string Render()

@@ -170,8 +170,7 @@ public sealed partial class JinjaTemplate(string name, string source) : IDialogu
         if (turns.FirstOrDefault(turn => turn.VariablesJson is not null)?.VariablesJson is { } json)
             foreach (var variable in JsonElement.Parse(json).EnumerateObject())
                 variables[variable.Name] = ValueOf(variable.Value);
-        // Remote clients read these errors, and the folder is none of their business.
-        var text = Named(Path.GetFileName(name), () => _template.Render(variables, Now));
+        var text = Named(name, () => _template.Render(variables, Now));
         return variables.GetValueOrDefault(Switch) is false && turns is not [.., { Role: Role.Assistant }] && Thoughts is { } marks
             ? WithoutThinking(text, marks) : text;
     }

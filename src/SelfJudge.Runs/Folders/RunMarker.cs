@@ -2,6 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using SelfJudge.Abstractions;
 using SelfJudge.Modeling.Files;
+using SelfJudge.Preferences.Serialization;
 
 namespace SelfJudge.Runs.Folders;
 
@@ -15,13 +16,8 @@ public static class RunMarker
 
     private const int Version = 1;
 
-    private static readonly JsonSerializerOptions Json = new()
-    {
-        PropertyNamingPolicy = JsonNamingPolicy.SnakeCaseLower,
-        UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow,
-        RespectNullableAnnotations = true,
-        RespectRequiredConstructorParameters = true
-    };
+    private static readonly JsonSerializerOptions Json =
+        new(JsonStyle.Strict) { UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow };
 
     // Files that a process may have left in an empty folder before it wrote the marker.
     private static readonly string[] Traces = ["run.lock", "silo.json"];

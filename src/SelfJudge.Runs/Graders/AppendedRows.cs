@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
+using SelfJudge.Preferences.Serialization;
 
 namespace SelfJudge.Runs.Graders;
 
@@ -11,13 +12,10 @@ namespace SelfJudge.Runs.Graders;
 internal sealed class AppendedRows<T>(string path)
     where T : class
 {
-    private static readonly JsonSerializerOptions Json = new()
+    private static readonly JsonSerializerOptions Json = new(JsonStyle.Strict)
     {
-        PropertyNamingPolicy = JsonNamingPolicy.SnakeCaseLower,
         Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
         Converters = { new Preferences.Evaluation.SnakeCaseEnums() },
-        RespectRequiredConstructorParameters = true,
-        RespectNullableAnnotations = true,
     };
 
     private static readonly Lock Writing = new();

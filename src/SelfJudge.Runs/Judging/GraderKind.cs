@@ -20,10 +20,10 @@ internal sealed class GraderKind(IEnumerable<RegisteredGrader> registered, IAdde
     public override JudgeAbilities Abilities => JudgeAbilities.Scores | JudgeAbilities.Probabilities;
 
     /// <summary>Where scores are stored and looked up, if they are a run's.</summary>
-    private GradeLog? Log { get; init; }
+    private GraderScoreLog? Log { get; init; }
 
     /// <summary>The same graders for one run.</summary>
-    public GraderKind Storing(GradeLog log, Recipe recipe)
+    public GraderKind Storing(GraderScoreLog log, Recipe recipe)
     {
         CheckRegistered(recipe);
         var own = recipe.Judge.Graders.Select(grader => added?.Find(grader)).OfType<RegisteredGrader>();

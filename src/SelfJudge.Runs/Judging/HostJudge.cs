@@ -3,11 +3,12 @@ using SelfJudge.Modeling.Tokenizers;
 using SelfJudge.Preferences.Judging;
 using SelfJudge.Preferences.Sampling;
 using SelfJudge.Preferences.Templates;
+using SelfJudge.Runs.Models;
 
 namespace SelfJudge.Runs.Judging;
 
 /// <summary>Two responses to one prompt.</summary>
-internal readonly record struct Comparison(IReadOnlyList<Turn> Prompt, string First, string Second);
+internal readonly record struct ResponsePair(IReadOnlyList<Turn> Prompt, string First, string Second);
 
 /// <summary>A model on a model host as a judge, in the form of its templates.</summary>
 internal static class HostJudge
@@ -19,7 +20,7 @@ internal static class HostJudge
     /// <summary>
     /// Judges comparisons of any prompts by every template, as one request. Identical responses get the verdict on identical responses.
     /// </summary>
-    public static async Task<IReadOnlyList<Verdict>> Verdicts(IModelHost host, string model, IReadOnlyList<Comparison> comparisons,
+    public static async Task<IReadOnlyList<Verdict>> Verdicts(IModelHost host, string model, IReadOnlyList<ResponsePair> comparisons,
         IReadOnlyList<JudgeTemplate> templates, Cohort? cohort, CancellationToken cancellation)
     {
         if (ArePointwise(templates))
@@ -50,7 +51,7 @@ internal static class HostJudge
         public async Task<Judgments> Compare(Candidates candidates, IReadOnlyList<(int First, int Second)> pairs, Cohort? cohort,
             CancellationToken cancellation)
         {
-            var comparisons = pairs.Select(p => new Comparison(candidates.Prompt, candidates.Texts[p.First], candidates.Texts[p.Second]));
+            var comparisons = pairs.Select(p => new ResponsePair(candidates.Prompt, candidates.Texts[p.First], candidates.Texts[p.Second]));
             var verdicts = await Verdicts(host, model, [.. comparisons], templates, cohort, cancellation);
             return new Judgments([.. verdicts.Select(verdict => new PairJudgment(verdict))]);
         }

@@ -3,6 +3,7 @@ using SelfJudge.Modeling.Tokenizers;
 using SelfJudge.Preferences.Judging;
 using SelfJudge.Preferences.Sampling;
 using SelfJudge.Preferences.Templates;
+using SelfJudge.Runs.Models;
 
 namespace SelfJudge.Runs.Judging;
 
@@ -18,7 +19,7 @@ internal sealed class PointwiseHostJudge(IModelHost host, string model, IReadOnl
             cancellation);
 
     /// <summary>The verdicts on comparisons of any prompts, as one request.</summary>
-    public async Task<IReadOnlyList<Verdict>> Verdicts(IReadOnlyList<Comparison> comparisons, Cohort? cohort,
+    public async Task<IReadOnlyList<Verdict>> Verdicts(IReadOnlyList<ResponsePair> comparisons, Cohort? cohort,
         CancellationToken cancellation)
     {
         var grades = await Read([.. comparisons.SelectMany(c => new[] { AsText(c.Prompt, c.First), AsText(c.Prompt, c.Second) })], cohort,

@@ -6,6 +6,7 @@ using SelfJudge.Preferences.Judging;
 using SelfJudge.Preferences.Probes;
 using SelfJudge.Preferences.Sampling;
 using SelfJudge.Preferences.Templates;
+using SelfJudge.Runs.Models;
 
 namespace SelfJudge.Runs.Judging;
 

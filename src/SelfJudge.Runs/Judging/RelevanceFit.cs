@@ -9,6 +9,7 @@ using SelfJudge.Preferences.Probes;
 using SelfJudge.Preferences.Randomness;
 using SelfJudge.Preferences.Sampling;
 using SelfJudge.Preferences.Templates;
+using SelfJudge.Runs.Models;
 using SelfJudge.Runs.Worlds;
 
 namespace SelfJudge.Runs.Judging;

@@ -3,6 +3,7 @@ using SelfJudge.Modeling.Hosting;
 using SelfJudge.Modeling.Learning;
 using SelfJudge.Preferences.Judging;
 using SelfJudge.Preferences.Sampling;
+using SelfJudge.Runs.Models;
 
 namespace SelfJudge.Runs.Judging;
 

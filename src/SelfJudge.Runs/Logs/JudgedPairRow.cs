@@ -1,6 +1,7 @@
 using System.Text.Json;
 using SelfJudge.Modeling.Files;
 using SelfJudge.Preferences.Data;
+using SelfJudge.Preferences.Serialization;
 
 namespace SelfJudge.Runs.Logs;
 
@@ -9,13 +10,8 @@ namespace SelfJudge.Runs.Logs;
 /// <param name="Correct">1 if the model prefers the better response, 0 if it prefers the other, and one half if neither.</param>
 public sealed record JudgedPairRow(int Pair, string Question, double Correct)
 {
-    private static readonly JsonSerializerOptions Json = new()
-    {
-        PropertyNamingPolicy = JsonNamingPolicy.SnakeCaseLower,
-        Encoder = System.Text.Encodings.Web.JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
-        RespectNullableAnnotations = true,
-        RespectRequiredConstructorParameters = true
-    };
+    private static readonly JsonSerializerOptions Json =
+        new(JsonStyle.Strict) { Encoder = System.Text.Encodings.Web.JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     /// <summary>Writes the file, whole or not at all.</summary>
     public static void Write(string path, IReadOnlyList<PreferenceExample> pairs, IReadOnlyList<double> correct)

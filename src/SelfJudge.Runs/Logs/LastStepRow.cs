@@ -4,6 +4,7 @@ using SelfJudge.Modeling.Hosting;
 using SelfJudge.Modeling.Learning;
 using SelfJudge.Preferences.Data;
 using SelfJudge.Preferences.Methods;
+using SelfJudge.Preferences.Serialization;
 
 namespace SelfJudge.Runs.Logs;
 
@@ -34,11 +35,8 @@ internal sealed record LastStepRow
     public string ChosenText => Chosen[^1].Content;
     public string RejectedText => Rejected[^1].Content;
 
-    private static readonly JsonSerializerOptions Json = new()
-    {
-        PropertyNamingPolicy = JsonNamingPolicy.SnakeCaseLower,
-        Encoder = System.Text.Encodings.Web.JavaScriptEncoder.UnsafeRelaxedJsonEscaping
-    };
+    private static readonly JsonSerializerOptions Json =
+        new(JsonStyle.SnakeCase) { Encoder = System.Text.Encodings.Web.JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     public static LastStepRow Of(TripletRow row) =>
         new LastStepRow

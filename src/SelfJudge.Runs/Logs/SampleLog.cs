@@ -1,5 +1,6 @@
 using System.Text.Json;
 using SelfJudge.Abstractions;
+using SelfJudge.Preferences.Serialization;
 using SelfJudge.Runs.Folders;
 
 namespace SelfJudge.Runs.Logs;
@@ -39,13 +40,7 @@ public sealed record SampleRow
 /// <summary>Logs every rewarded response with its lineage. ReST learns from the samples that it gathered here.</summary>
 public sealed class SampleLog : IDisposable
 {
-    private static readonly JsonSerializerOptions Json = new()
-    {
-        PropertyNamingPolicy = JsonNamingPolicy.SnakeCaseLower,
-        RespectNullableAnnotations = true,
-        RespectRequiredConstructorParameters = true,
-        Converters = { new FiniteNumbers() }
-    };
+    private static readonly JsonSerializerOptions Json = new(JsonStyle.Strict) { Converters = { new FiniteNumbers() } };
 
     private readonly RunFolder _folder;
     private readonly StepJournal<SampleRow> _journal;

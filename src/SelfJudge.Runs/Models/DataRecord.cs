@@ -2,6 +2,7 @@ using System.Text.Json;
 using SelfJudge.Modeling.Files;
 using SelfJudge.Preferences.Data;
 using SelfJudge.Preferences.Recipes;
+using SelfJudge.Preferences.Serialization;
 using SelfJudge.Runs.Folders;
 
 namespace SelfJudge.Runs.Models;
@@ -12,8 +13,6 @@ namespace SelfJudge.Runs.Models;
 /// </summary>
 internal static class DataRecord
 {
-    private static readonly JsonSerializerOptions Json = new() { WriteIndented = true };
-
     /// <summary>Records the files if nothing has been learned from them yet, and otherwise compares them with the record.</summary>
     /// <exception cref="DataException">A file has changed, come or gone.</exception>
     public static void Keep(RunFolder run, Recipe recipe)
@@ -27,7 +26,7 @@ internal static class DataRecord
         // Earlier versions kept no record, so theirs begins now.
         if (!File.Exists(run.Data) || !HasLearned(run))
         {
-            AtomicFolder.WriteFile(run.Data, JsonSerializer.Serialize(now, Json));
+            AtomicFolder.WriteFile(run.Data, JsonSerializer.Serialize(now, JsonStyle.Indented));
             return;
         }
         var then = Read(run);

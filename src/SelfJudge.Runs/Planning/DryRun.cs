@@ -92,8 +92,8 @@ internal sealed class DryRun(Recipe recipe, StageRecipe stage, TrainingData data
         else if (feedback is not null)
             await HostJudge.Verdicts(host, feedback,
                 [.. answers.SelectMany((all, i) => Compared([.. all.Select(encoder.Tokenizer.Decode)])
-                .Select(c => new Comparison(prompts[i], c.First, c.Second)))], [.. recipe.TemplatesOf(stage).Select(JudgeTemplate.ByName)],
-                null, cancellation);
+                .Select(c => new ResponsePair(prompts[i], c.First, c.Second)))],
+                [.. recipe.TemplatesOf(stage).Select(JudgeTemplate.ByName)], null, cancellation);
         if (stage.Prior is { IsUsed: true, Of: PriorModel.Reference })
             await host.LogProbsAsync(initial,
                 [.. answers.SelectMany((all, i) => all.Select(ids => new ResponseSequence(asked[i].Prompt, ids)))], cancellation);

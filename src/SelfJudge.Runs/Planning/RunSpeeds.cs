@@ -123,7 +123,7 @@ public sealed record RunSpeeds(IReadOnlyDictionary<string, double> Steps, double
         private Task<double> Reading(StageRecipe stage) => SecondsPerToken(async (count, round) =>
         {
             var places = Places(count, round);
-            var comparisons = places.Select(i => new Comparison(_pairs[i].Prompt, _pairs[i].Chosen, _pairs[i].Rejected));
+            var comparisons = places.Select(i => new ResponsePair(_pairs[i].Prompt, _pairs[i].Chosen, _pairs[i].Rejected));
             if (recipe.JudgeOf(stage).Kind is null)
                 await HostJudge.Verdicts(host, model, [.. comparisons], [.. recipe.TemplatesOf(stage).Select(JudgeTemplate.ByName)], null,
                     cancellation);

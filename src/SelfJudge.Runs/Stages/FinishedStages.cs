@@ -3,6 +3,7 @@ using SelfJudge.Abstractions;
 using SelfJudge.Modeling.Checkpoints;
 using SelfJudge.Modeling.Files;
 using SelfJudge.Preferences.Recipes;
+using SelfJudge.Preferences.Serialization;
 using SelfJudge.Runs.Folders;
 
 namespace SelfJudge.Runs.Stages;
@@ -10,13 +11,7 @@ namespace SelfJudge.Runs.Stages;
 /// <summary>A run's <c>stages.json</c>: the stages that are finished, and what each came to.</summary>
 internal static class FinishedStages
 {
-    private static readonly JsonSerializerOptions Json = new()
-    {
-        WriteIndented = true,
-        PropertyNamingPolicy = JsonNamingPolicy.SnakeCaseLower,
-        RespectNullableAnnotations = true,
-        RespectRequiredConstructorParameters = true
-    };
+    private static readonly JsonSerializerOptions Json = new(JsonStyle.Strict) { WriteIndented = true };
 
     public static void Write(RunFolder folder, List<StageSummary> finished) =>
         AtomicFolder.WriteFile(folder.StageResults, JsonSerializer.Serialize(finished, Json));

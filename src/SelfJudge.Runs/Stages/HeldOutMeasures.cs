@@ -6,6 +6,7 @@ using SelfJudge.Preferences.Randomness;
 using SelfJudge.Preferences.Templates;
 using SelfJudge.Runs.Judging;
 using SelfJudge.Runs.Logs;
+using SelfJudge.Runs.Models;
 
 namespace SelfJudge.Runs.Stages;
 

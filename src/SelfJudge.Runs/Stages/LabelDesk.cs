@@ -5,7 +5,7 @@ using SelfJudge.Preferences.Data;
 using SelfJudge.Preferences.Judging;
 using SelfJudge.Preferences.Methods;
 using SelfJudge.Preferences.Randomness;
-using SelfJudge.Runs.Judging;
+using SelfJudge.Runs.Models;
 using SelfJudge.Runs.Teaching;
 
 namespace SelfJudge.Runs.Stages;

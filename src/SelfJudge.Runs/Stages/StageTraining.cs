@@ -177,9 +177,14 @@ internal sealed class StageTraining : IAsyncDisposable
         return material;
     }
 
-    /// <summary>Asks the stage's teacher about some of a step's prompts; null if it has none.</summary>
-    public Task<Lesson>? Teach(IReadOnlyList<TripletBatch> batches, Func<string, IGrader> graders, CancellationToken cancellation) =>
-        _teacher is null ? null : Task.Run(() => _teacher.Teach(Progress, batches, graders, cancellation), cancellation);
+    /// <summary>Does all that precedes an update: asks the teacher, chooses what to learn, and has shards computed.</summary>
+    public async Task<TripletStep> Prepare(IReadOnlyList<TripletBatch> batches, Func<string, IGrader> graders,
+        Func<PreferenceObjective, Task<PreferenceObjective>> gather, CancellationToken cancellation)
+    {
+        var step = Prepare(batches,
+            _teacher is null ? null : await Task.Run(() => _teacher.Teach(Progress, batches, graders, cancellation), cancellation));
+        return Stage.Optimizer.Shards > 1 && step.Objective is PreferenceObjective all ? step with { Objective = await gather(all) } : step;
+    }
 
     /// <summary>Whether a step must wait for a person's labels. Such a wait counts toward no step.</summary>
     public bool AwaitsLabels(int step)

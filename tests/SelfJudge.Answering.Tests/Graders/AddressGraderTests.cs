@@ -49,7 +49,8 @@ public sealed class AddressGraderTests
         });
         using var grader = Asking.Open(
             new GraderRecipe { Address = $"{server.Urls.Single()}/v1", Model = "m", Checklist = ["Polite?"], Rubric = ["Depth"] });
-        Assert.Contains("answered 'Not sure.'", (await Assert.ThrowsAnyAsync<Exception>(() => grader.Ask(null, "odd"))).Message);
+        Assert.Contains("answered 'No doubt: 1 of its parts is ",
+            (await Assert.ThrowsAnyAsync<Exception>(() => grader.Ask(null, "odd"))).Message);
         Assert.Equal([0.9, 0.05, null, 0.9], await grader.Ask(null, "good", "bad", "odd", "good"));
     }
 

@@ -58,8 +58,8 @@ public sealed partial class RunGrainTests : IDisposable
         cluster.Host.OnStep = version => version == 0 ? gate.Pass() : Task.CompletedTask;
         await Run(cluster, "run").Start(TestRuns.Request(TestRuns.SelfJudge(steps: 2), _folder.In("run")));
         await gate.Reached;
-        // The first step's prompt and its tournament, which has the same key, and the second step's prompt.
-        await cluster.Calls.Begun.Until(calls => calls.Count(c => c == (nameof(IPromptGrain.Play), "run/Self-Judge/0")) >= 3);
+        // The first step's prompt and the second step's, which has the same key.
+        await cluster.Calls.Begun.Until(calls => calls.Count(c => c == (nameof(IPromptGrain.Play), "run/Self-Judge/0")) >= 2);
         gate.Open();
         Assert.Equal(RunState.Completed, (await End(cluster, "run")).State);
         Assert.All(cluster.Streamed.Items.SelectMany(b => b.Triplets.Select(t => (b.Step, t))), s =>

@@ -15,7 +15,7 @@ public sealed class BatchGrainTests : IDisposable
     private const int Prompts = 20;
 
     private readonly TemporaryFolder _folder = new();
-    private readonly string _id = JobIds.NewBatch();
+    private readonly string _id = JobIds.OfNewBatch();
 
     public BatchGrainTests()
     {

@@ -109,7 +109,7 @@ public sealed class HostSchedulerTests
         _clock.Advance(TimeSpan.FromTicks(1));
         Assert.Equal(Timeout.InfiniteTimeSpan, _scheduler.Receive(isGenerating: false));
         foreach (var member in new[] { first, second })
-            Assert.Equal("only 2 of the 3 requests of batch 'c' arrived within 30 s",
+            Assert.Equal("only 2 of the 3 requests of cohort 'c' arrived within 30 s",
                 (await Assert.ThrowsAsync<CohortIncompleteException>(() => member.Completion.Task)).Message);
         Assert.Empty(Turn([]));
     }
@@ -134,7 +134,7 @@ public sealed class HostSchedulerTests
         JudgeWork first = Judge("a", At(0)), again = Judge("a", At(0)), second = Judge("a", At(1)), third = Judge("a", At(2));
         Assert.Empty(Turn([first, again, second]));
         var left = await Assert.ThrowsAsync<OperationCanceledException>(() => first.Completion.Task);
-        Assert.Equal("request 0 of batch 'c' was asked for again", left.Message);
+        Assert.Equal("request 0 of cohort 'c' was asked for again", left.Message);
         Assert.Equal([Reads(again, second, third)], Turn([third]));
         // What comes under the same key afterwards is another batch.
         Assert.Empty(Turn([Judge("a", At(0))]));
@@ -149,7 +149,7 @@ public sealed class HostSchedulerTests
         Assert.Empty(Turn([others[0], others[1], ofAnotherModel, ofAnotherSize]));
         Assert.Empty(Turn([ofAnotherKind]));
         foreach (var refused in new Task[] { ofAnotherModel.Completion.Task, ofAnotherSize.Completion.Task, ofAnotherKind.Job.Result })
-            Assert.Equal("batch 'c' is of 3 requests of one kind to 'a', and this one is another",
+            Assert.Equal("cohort 'c' is of 3 requests of one kind to 'a', and this one is another",
                 (await Assert.ThrowsAsync<ArgumentException>(() => refused)).Message);
         Assert.Equal([Reads(others)], Turn([others[2]]));
     }

@@ -150,7 +150,7 @@ public sealed class ModelHostTests : IAsyncLifetime
             default);
         var problem = await Assert.ThrowsAsync<CohortIncompleteException>(() =>
             impatient.SampleAsync("base", Prompt(1), new Cohort("lonely", 3, 0), default));
-        Assert.Contains("only 1 of the 3 requests of batch 'lonely' arrived within 2 s", problem.Message);
+        Assert.Contains("only 1 of the 3 requests of cohort 'lonely' arrived within 2 s", problem.Message);
     }
 
     [Fact]

@@ -103,7 +103,7 @@ public sealed class KnownLayoutsTests : IDisposable
 
     private static JsonNode? Pruned(JsonNode? node, IReadOnlySet<string> keys) => node switch
     {
-        JsonObject row => new JsonObject(row.Where(p => keys.Contains(p.Key))
+        JsonObject row => new JsonObject(row.Where(p => keys.Overlaps([p.Key, RowLayouts.EveryKey]))
             .Select(p => KeyValuePair.Create(p.Key, Pruned(p.Value, keys)))),
         JsonArray list => new JsonArray([.. list.Select(i => Pruned(i, keys))]),
         _ => node?.DeepClone(),

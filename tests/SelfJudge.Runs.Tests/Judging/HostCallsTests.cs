@@ -1,5 +1,5 @@
 using SelfJudge.Modeling.Hosting;
-using SelfJudge.Runs.Judging;
+using SelfJudge.Runs.Models;
 
 namespace SelfJudge.Runs.Tests.Judging;
 

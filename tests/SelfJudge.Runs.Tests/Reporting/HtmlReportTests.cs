@@ -96,7 +96,7 @@ public sealed class HtmlReportTests
     {
         var html = Render(Result("x"), Metrics(), Stored("which bird ?", "a wren"));
         Assert.Contains("<summary>Self-Judge: 1 prompts with 4 samples</summary>", html);
-        Assert.Contains("<td>0.900 / 0.100<td>0.100 / 0.900<td>0<t", html);
+        Assert.Contains("<td>0.900 / 0.100<td>0.100 / 0.900<td>0<", html);
         Assert.Contains("Sample 3 · policy version 6 · seed 103</div><div class=\"said\">a wren</div>", html);
     }
 

@@ -83,7 +83,7 @@ internal sealed class BatchRoutes(ApiRoutes routes)
         var input = await FileRoutes.Find(Grains, http, asked.InputFileId);
         var models = await ModelsOf(input, asked.Endpoint);
         var plan = BatchPlan.Of([.. models.Select(routes.Models.ForBatch)]) with { Endpoint = asked.Endpoint, Metadata = asked.Metadata };
-        var id = JobIds.NewBatch();
+        var id = JobIds.OfNewBatch();
         await Grains.GetGrain<IBatchGrain>(id).Start(new BatchRequest(input, $"requests to {string.Join(", ", models)}", plan.ToJson()));
         var warning = routes.Models.Options.WarningOfLoss;
         if (warning is not null)

@@ -7,6 +7,7 @@ using SelfJudge.Abstractions;
 using SelfJudge.Grains.Runs;
 using SelfJudge.Hosting.Access;
 using SelfJudge.Preferences.Recipes;
+using SelfJudge.Preferences.Serialization;
 using SelfJudge.Runs.Folders;
 using SelfJudge.Runs.Logs;
 
@@ -19,9 +20,8 @@ internal static partial class RunsEndpoint
     /// <param name="Recipe">As YAML; every path in it is absolute.</param>
     private sealed record NewRun(string Recipe, string Folder);
 
-    public static readonly JsonSerializerOptions Json = new()
+    public static readonly JsonSerializerOptions Json = new(JsonStyle.SnakeCase)
     {
-        PropertyNamingPolicy = JsonNamingPolicy.SnakeCaseLower,
         NumberHandling = JsonNumberHandling.AllowNamedFloatingPointLiterals,
         Converters = { new JsonStringEnumConverter(JsonNamingPolicy.SnakeCaseLower) },
     };

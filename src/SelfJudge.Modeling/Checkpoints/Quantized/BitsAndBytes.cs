@@ -2,6 +2,7 @@ using System.Numerics;
 using System.Runtime.InteropServices;
 using System.Text.Json;
 using SelfJudge.Modeling.Kernels;
+using SelfJudge.Preferences.Serialization;
 using static SelfJudge.Modeling.Checkpoints.QuantizedParts;
 
 namespace SelfJudge.Modeling.Checkpoints;
@@ -10,8 +11,6 @@ namespace SelfJudge.Modeling.Checkpoints;
 internal static class BitsAndBytes
 {
     private const int LongestState = 4096;
-
-    private static readonly JsonSerializerOptions Json = new() { PropertyNamingPolicy = JsonNamingPolicy.SnakeCaseLower };
 
     /// <summary>LLM.int8: a signed byte for each weight, and the largest magnitude of each row.</summary>
     public static QuantizedRows EightBits(QuantizedParts parts)
@@ -69,7 +68,8 @@ internal static class BitsAndBytes
         var stored = parts.Take(Prefix + (parts.Has(Prefix + "fp4") ? "fp4" : "nf4"), "U8");
         try
         {
-            return JsonSerializer.Deserialize<State>(stored.Bytes(0, (int)Math.Min(stored.Entry.Length, LongestState)), Json) is
+            var json = stored.Bytes(0, (int)Math.Min(stored.Entry.Length, LongestState));
+            return JsonSerializer.Deserialize<State>(json, JsonStyle.SnakeCase) is
             {
                 Shape: [> 0 and <= ConfigValues.MaxDimension, > 0 and <= ConfigValues.MaxDimension], Blocksize: > 0,
             } state and ({ NestedBlocksize: null } or { NestedBlocksize: > 0, NestedOffset: not null }) ? state

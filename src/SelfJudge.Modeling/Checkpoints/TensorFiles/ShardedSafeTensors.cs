@@ -1,5 +1,5 @@
-using System.Text.Json;
 using System.Text.Json.Nodes;
+using SelfJudge.Preferences.Serialization;
 
 namespace SelfJudge.Modeling.Checkpoints;
 
@@ -7,8 +7,6 @@ namespace SelfJudge.Modeling.Checkpoints;
 /// <c>model.safetensors.index.json</c>, which says where each tensor is.</summary>
 internal static class ShardedSafeTensors
 {
-    private static readonly JsonSerializerOptions Indented = new() { WriteIndented = true };
-
     /// <summary>Writes tensors in their order. What fits into one file becomes <c>model.safetensors</c>, without an index.</summary>
     /// <param name="maxBytes">Bytes of tensors in one file; a tensor that has more gets a file of its own.</param>
     public static void Write(string folder, IReadOnlyList<TensorSource> tensors, bool bf16, long maxBytes)
@@ -40,6 +38,6 @@ internal static class ShardedSafeTensors
                 places[tensor.Name] = name;
         }
         var index = new JsonObject { ["metadata"] = new JsonObject { ["total_size"] = tensors.Sum(Bytes) }, ["weight_map"] = places };
-        File.WriteAllText(Path.Combine(folder, "model.safetensors.index.json"), index.ToJsonString(Indented));
+        File.WriteAllText(Path.Combine(folder, "model.safetensors.index.json"), index.ToJsonString(JsonStyle.Indented));
     }
 }

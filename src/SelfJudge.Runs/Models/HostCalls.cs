@@ -3,7 +3,7 @@ using SelfJudge.Modeling.Decoders;
 using SelfJudge.Modeling.Hosting;
 using SelfJudge.Runs.Worlds;
 
-namespace SelfJudge.Runs.Judging;
+namespace SelfJudge.Runs.Models;
 
 /// <summary>Converts wire types to a model host's types, and calls a host that may be busy.</summary>
 internal static class HostCalls

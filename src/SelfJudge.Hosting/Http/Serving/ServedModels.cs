@@ -8,6 +8,10 @@ using SelfJudge.Modeling.Tokenizers;
 
 namespace SelfJudge.Hosting;
 
+/// <summary>A model that answers a batch.</summary>
+/// <param name="Samples">The size of its tournaments, unless a request names another.</param>
+internal sealed record BatchModel(string Name, SubmittedModel Model, int Samples);
+
 /// <summary>The models that answer over HTTP, by name.</summary>
 internal sealed class ServedModels : IDisposable
 {
@@ -50,10 +54,10 @@ internal sealed class ServedModels : IDisposable
         new(StatusCodes.Status503ServiceUnavailable, "the models are still being loaded; try again in a moment");
 
     /// <summary>The models of a batch, which were found when it was made.</summary>
-    public static ServedModels Of(BatchPlan batch)
+    public static ServedModels Of(IEnumerable<BatchModel> models)
     {
         var served = new ServedModels(new ServeOptions([]));
-        foreach (var (name, model, samples) in batch.Models)
+        foreach (var (name, model, samples) in models)
             served._models.Add(name, (model, samples));
         return served;
     }

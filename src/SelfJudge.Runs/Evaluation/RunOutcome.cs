@@ -11,11 +11,12 @@ using SelfJudge.Preferences.Templates;
 using SelfJudge.Runs.Folders;
 using SelfJudge.Runs.Judging;
 using SelfJudge.Runs.Logs;
+using SelfJudge.Runs.Reporting;
 using SelfJudge.Runs.Stages;
 using SelfJudge.Runs.Teaching;
 using SelfJudge.World;
 
-namespace SelfJudge.Runs.Reporting;
+namespace SelfJudge.Runs.Evaluation;
 
 /// <summary>Assembles a run's result and report from its stages, its logs and what its evaluation measured.</summary>
 internal sealed class RunOutcome(Recipe recipe, RunFolder folder, IReadOnlyList<StageSummary> stages)

@@ -9,11 +9,11 @@ using SelfJudge.Preferences.Templates;
 namespace SelfJudge.Client.Sessions;
 
 /// <summary>A model that one host of this process or of a cluster has loaded for a command.</summary>
-internal sealed class LoadedModel : IAsyncDisposable
+internal sealed class ModelSession : IAsyncDisposable
 {
     private readonly Session _session;
 
-    private LoadedModel(Session session, SubmittedModel model) =>
+    private ModelSession(Session session, SubmittedModel model) =>
         (_session, Client) = (session, new ModelClient(session.Grains, model, isOneEnough: true));
 
     public ModelClient Client { get; }
@@ -22,9 +22,9 @@ internal sealed class LoadedModel : IAsyncDisposable
     public ReplySteering? Steering { get; set; }
 
     /// <param name="cluster">Null starts a silo in this process.</param>
-    public static async Task<LoadedModel> Open(SubmittedModel model, ClusterAddress? cluster, DeviceChoice device, bool verbose)
+    public static async Task<ModelSession> Open(SubmittedModel model, ClusterAddress? cluster, DeviceChoice device, bool verbose)
     {
-        var loaded = new LoadedModel(await Session.Open(cluster, device, verbose), model);
+        var loaded = new ModelSession(await Session.Open(cluster, device, verbose), model);
         try
         {
             await loaded.Client.Open();

@@ -3,6 +3,7 @@ using System.Runtime.InteropServices;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using SelfJudge.Modeling.Tensors;
+using SelfJudge.Preferences.Serialization;
 
 namespace SelfJudge.Modeling.Checkpoints;
 
@@ -19,13 +20,10 @@ internal static class CheckpointFile
     private const int ChecksumBytes = 8;
     private const int ReadBuffer = 1 << 20;
 
-    private static readonly JsonSerializerOptions Json = new()
+    private static readonly JsonSerializerOptions Json = new(JsonStyle.Strict)
     {
-        PropertyNamingPolicy = JsonNamingPolicy.SnakeCaseLower,
         UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow,
         DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
-        RespectNullableAnnotations = true,
-        RespectRequiredConstructorParameters = true
     };
 
     /// <summary>Writes a checkpoint straight from the arrays of its snapshot.</summary>

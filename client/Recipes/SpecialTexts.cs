@@ -9,7 +9,7 @@ namespace SelfJudge.Client.Recipes;
 /// Counts the rows whose text spells a special token. Data that was prepared for other trainers often ends each answer with the end
 /// token. Here such a spelling stays text, so the model would learn to type it.
 /// </summary>
-internal sealed class SpelledTokens(TextTokenizer tokenizer)
+internal sealed class SpecialTexts(TextTokenizer tokenizer)
 {
     private const int TokensShown = 5;
 
@@ -21,7 +21,7 @@ internal sealed class SpelledTokens(TextTokenizer tokenizer)
     /// <summary>The marks that are tokens in an answer.</summary>
     private ThoughtMarks? Thoughts { get; init; }
 
-    public static SpelledTokens Of(PromptEncoder encoder) => new(encoder.Tokenizer)
+    public static SpecialTexts Of(PromptEncoder encoder) => new(encoder.Tokenizer)
     {
         Thoughts = encoder.Dialogue is JinjaTemplate { TeachesAsAsked: true } ? ThoughtMarks.Of(encoder.Dialogue) : null,
     };

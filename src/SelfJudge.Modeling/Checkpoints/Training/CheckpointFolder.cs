@@ -1,6 +1,7 @@
 using System.IO.Hashing;
 using System.Text.Json;
 using SelfJudge.Modeling.Tensors;
+using SelfJudge.Preferences.Serialization;
 
 namespace SelfJudge.Modeling.Checkpoints;
 
@@ -12,13 +13,6 @@ internal static class CheckpointFolder
 {
     private const string StateFile = "state.json", OptimizerFile = "optimizer.safetensors";
 
-    private static readonly JsonSerializerOptions Json = new()
-    {
-        PropertyNamingPolicy = JsonNamingPolicy.SnakeCaseLower,
-        RespectNullableAnnotations = true,
-        RespectRequiredConstructorParameters = true,
-    };
-
     /// <summary>Checks every byte of its tensors and reads its state.</summary>
     /// <exception cref="CheckpointException">It is not what was written.</exception>
     public static CheckpointState ReadState(string path)
@@ -26,7 +20,7 @@ internal static class CheckpointFolder
         try
         {
             var json = JsonElement.Parse(File.ReadAllText(Path.Combine(path, StateFile)));
-            var state = json.Deserialize<CheckpointState>(Json) ?? throw new JsonException($"{StateFile} is empty");
+            var state = json.Deserialize<CheckpointState>(JsonStyle.Strict) ?? throw new JsonException($"{StateFile} is empty");
             foreach (var name in new[] { WeightsFile(state), OptimizerFile })
             {
                 using var file = File.OpenRead(Path.Combine(path, name));

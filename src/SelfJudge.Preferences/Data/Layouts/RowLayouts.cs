@@ -9,6 +9,13 @@ namespace SelfJudge.Preferences.Data;
 /// <summary>The layouts that rows may be of, and which of them a row is.</summary>
 internal sealed record RowLayouts
 {
+    /// <summary>Among the keys of a layout, it stands for fields whose names the user chose.</summary>
+    public const string EveryKey = "*";
+
+    /// <summary>The columns that only <c>score</c> reads.</summary>
+    public static readonly string[] IdKeys = ["prompt_ids", "chosen_ids", "rejected_ids"],
+        LogProbKeys = ["policy_chosen_logp", "policy_rejected_logp", "ref_chosen_logp", "ref_rejected_logp"];
+
     private const string ColumnsOption = "--columns prompt=…,chosen=…,rejected=…, or data.columns in a recipe";
 
     private const string Tools = "tools";
@@ -18,7 +25,7 @@ internal sealed record RowLayouts
 
     // Read whatever the layout: turns, prompts and answers, and what rows to be scored bring.
     private static readonly string[] Common =
-        [.. RowTurns.Keys, .. ScoredRows.Columns, "prompt", "chosen", "rejected", "instruction", "answer", "winner", "completions",
+        [.. RowTurns.Keys, .. IdKeys, .. LogProbKeys, "prompt", "chosen", "rejected", "instruction", "answer", "winner", "completions",
             "tokens", .. RowNormalizer.TurnKeys];
 
     private static readonly HashSet<string> KnownColumns =

@@ -3,7 +3,7 @@ using SelfJudge.Preferences.Recipes;
 using SelfJudge.Runs.Logs;
 using SelfJudge.Runs.Stages;
 
-namespace SelfJudge.Runs.Reporting;
+namespace SelfJudge.Runs.Evaluation;
 
 /// <summary>Chooses the model that a run with a control hands over, and says why. It never chooses one that it knows to be worse.</summary>
 internal sealed class Handover(Recipe recipe, RunResult result, IReadOnlyList<MetricsRow> metrics)

@@ -22,7 +22,8 @@ internal static class LabelExports
             let isTurned = $"{result.Value("to_name")}".Split(',')[0] == names.Second
             let side = $"{result.Value("value")?.Value("selected")}"
             select ($"{result.Value("from_name")}",
-                side is "left" or "right" ? side == "left" != isTurned ? names.First : names.Second : side)));
+                side is "left" or "right" ? side == "left" != isTurned ? names.First : names.Second : side)))
+    { Keys = [RowLayouts.EveryKey] };
 
     public static RowLayout Argilla { get; } = new("Argilla", ["fields", "responses"],
         "the field that most responses to a label or ranking question name first; the fields are named as for Label Studio",
@@ -32,7 +33,8 @@ internal static class LabelExports
             where $"{response.Value("status")}" is "" or "submitted"
             let value = response.Value("value")
             select (question.Name,
-                $"{(value is { ValueKind: JsonValueKind.Array } ranked ? ranked.EnumerateArray().FirstOrDefault() : value)}")));
+                $"{(value is { ValueKind: JsonValueKind.Array } ranked ? ranked.EnumerateArray().FirstOrDefault() : value)}")))
+    { Keys = [RowLayouts.EveryKey] };
 
     /// <summary>Whether a row of chosen and rejected says itself that neither is better.</summary>
     public static bool IsTie(JsonElement row) => row.Has("chosen") && ($"{row.Value("status")}" == "tie"

@@ -6,6 +6,10 @@ using SelfJudge.Runs.Graders;
 
 namespace SelfJudge.Hosting;
 
+/// <summary>One choice of a chat answer.</summary>
+/// <param name="Id">The answer's id.</param>
+internal sealed record AnswerName(string Id, int Index = 0);
+
 /// <summary>A chat request and the texts of its choices.</summary>
 internal sealed record KeptChat(IReadOnlyList<PromptTurn> Prompt, IReadOnlyList<string> Choices);
 

@@ -20,7 +20,7 @@ internal static class ParquetRows
         var keys = layouts.KeysOf(names);
         bool IsWanted(SchemaElement field)
         {
-            if (keys.Contains(field.Name) || !layouts.KeepsRows)
+            if (keys.Contains(field.Name) || !(layouts.KeepsRows || keys.Contains(RowLayouts.EveryKey)))
                 return keys.Contains(field.Name);
             if (!HasJsonForm(field))
                 note?.Invoke($"the column \"{field.Name}\" is left out, because JSON has no such type");

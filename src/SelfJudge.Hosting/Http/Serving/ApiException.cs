@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Microsoft.AspNetCore.Http;
 using SelfJudge.Abstractions;
 using SelfJudge.Answering;
@@ -15,11 +16,11 @@ internal sealed record ErrorResponse(ErrorDetail Error);
 internal sealed record ErrorDetail(string Message, string Type, string? Param, string? Code);
 
 /// <summary>Ends a request with an error in OpenAI's shape.</summary>
-internal sealed class ApiException(int status, string message, string? param = null, string? code = null) : Exception(message)
+internal sealed partial class ApiException(int status, string message, string? param = null, string? code = null) : Exception(message)
 {
     public int Status => status;
 
-    public ErrorResponse Response => new(new ErrorDetail(Message, status switch
+    public ErrorResponse Response => new(new ErrorDetail(TemplatesFolder().Replace(Message, ""), status switch
     {
         StatusCodes.Status429TooManyRequests => "rate_limit_error",
         < StatusCodes.Status500InternalServerError => "invalid_request_error",
@@ -43,4 +44,8 @@ internal sealed class ApiException(int status, string message, string? param = n
             new(StatusCodes.Status503ServiceUnavailable, failure.Message),
         _ => null,
     };
+
+    // A template's errors begin with its path, and a client must not learn the server's folders.
+    [GeneratedRegex(@"^[^\n]*?[/\\](?=[^/\\]+(\.jinja|, chat_template): )")]
+    private static partial Regex TemplatesFolder();
 }

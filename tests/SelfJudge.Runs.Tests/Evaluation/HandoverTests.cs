@@ -1,13 +1,14 @@
 using SelfJudge.Preferences.Evaluation;
 using SelfJudge.Preferences.Methods;
 using SelfJudge.Preferences.Recipes;
+using SelfJudge.Runs.Evaluation;
 using SelfJudge.Runs.Logs;
 using SelfJudge.Runs.Reporting;
 using SelfJudge.Runs.Stages;
 using SelfJudge.Runs.Tests.Stages;
 using SelfJudge.Tests.Shared;
 
-namespace SelfJudge.Runs.Tests.Reporting;
+namespace SelfJudge.Runs.Tests.Evaluation;
 
 public sealed class HandoverTests
 {

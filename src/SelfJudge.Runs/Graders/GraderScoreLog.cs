@@ -9,7 +9,7 @@ namespace SelfJudge.Runs.Graders;
 /// Every score that a run's graders gave, by a hash of what they were asked. A resumed run draws the same samples again, finds their scores
 /// here, and does not pay for them twice.
 /// </summary>
-internal sealed class GradeLog(string path)
+internal sealed class GraderScoreLog(string path)
 {
     private readonly AppendedRows<Row> _file = new(path);
 
@@ -25,7 +25,7 @@ internal sealed class GradeLog(string path)
 
     private sealed record Row(string Key, string Grader, IReadOnlyList<double?> Scores);
 
-    private sealed class Stored(string name, string code, IGrader grader, GradeLog log) : IGrader
+    private sealed class Stored(string name, string code, IGrader grader, GraderScoreLog log) : IGrader
     {
         public async Task<IReadOnlyList<double?>> Score(Candidates candidates, CancellationToken cancellation)
         {

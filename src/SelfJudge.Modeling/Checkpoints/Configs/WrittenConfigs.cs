@@ -1,7 +1,7 @@
-using System.Text.Json;
 using System.Text.Json.Nodes;
 using SelfJudge.Modeling.Decoders;
 using SelfJudge.Modeling.Files;
+using SelfJudge.Preferences.Serialization;
 
 namespace SelfJudge.Modeling.Checkpoints;
 
@@ -14,7 +14,6 @@ internal static class WrittenConfigs
     private const string Config = "config.json", Generation = "generation_config.json", Ends = "eos_token_id";
 
     private static readonly string[] TypeKeys = ["dtype", "torch_dtype"];
-    private static readonly JsonSerializerOptions Indented = new() { WriteIndented = true };
 
     /// <param name="source">The folder of the model that this one was made from; null if there is none.</param>
     /// <param name="dtype">The type of the written weights, in PyTorch's words.</param>
@@ -33,8 +32,8 @@ internal static class WrittenConfigs
         // transformers stops only at the tokens of this file.
         if (config.EosTokenIds.Except(ModelConfigFile.ParseEos(generation, config.VocabSize)).Any())
             generation[Ends] = usual[Ends]!.DeepClone();
-        File.WriteAllText(Path.Combine(folder, Config), model.ToJsonString(Indented));
-        File.WriteAllText(Path.Combine(folder, Generation), generation.ToJsonString(Indented));
+        File.WriteAllText(Path.Combine(folder, Config), model.ToJsonString(JsonStyle.Indented));
+        File.WriteAllText(Path.Combine(folder, Generation), generation.ToJsonString(JsonStyle.Indented));
         if (config.IsTextPart && source is not null)
             foreach (var file in Multimodal.Files.Where(name => File.Exists(Path.Combine(source, name))))
                 File.Copy(Path.Combine(source, file), Path.Combine(folder, file));

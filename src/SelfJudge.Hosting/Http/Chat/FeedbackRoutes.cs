@@ -2,10 +2,6 @@ using Microsoft.AspNetCore.Http;
 
 namespace SelfJudge.Hosting;
 
-/// <summary>One choice of a chat answer.</summary>
-/// <param name="Id">The answer's id.</param>
-internal sealed record AnswerName(string Id, int Index = 0);
-
 /// <summary>A score for one answer, or a preference between two answers to the same messages.</summary>
 internal sealed record FeedbackRequest
 {
