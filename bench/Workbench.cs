@@ -12,7 +12,6 @@ using SelfJudge.Preferences.Recipes;
 using SelfJudge.Preferences.Sampling;
 using SelfJudge.Preferences.Templates;
 using SelfJudge.Runs.Folders;
-using SelfJudge.Runs.Judging;
 using SelfJudge.Runs.Models;
 using SelfJudge.Runs.Stages;
 using SelfJudge.World;

@@ -1,6 +1,5 @@
 using SelfJudge.Answering.Benchmarks;
 using SelfJudge.Preferences.Statistics;
-using SelfJudge.Runs.Reporting;
 
 namespace SelfJudge.Client.Demo;
 

@@ -33,7 +33,8 @@ internal static class DataReference
             | turns stored as one text, in JSON or Python syntax | They are read as turns, with a note. |
             | a prompt of `Human:` and `Assistant:` turns with blank lines between | It is read as turns, with a note. `submit` keeps it. |
             | an answer with `weight: 0` or `train: false` | It is context and is not learned. |
-            | other keys in a turn, such as `reasoning_content` or `tool_calls` | They are ignored, with a note. |
+            | `tools`, `tool_calls` and results of tools | The model's template renders them. A recipe needs `revision: 4`. |
+            | other keys in a turn, such as `reasoning_content` | They are ignored, with a note. |
             | a column `system` or `system_prompt` | It is the system message in any layout. A recipe needs `revision: 3`. |
             | a column such as `input` or `context` that the prompt lacks | It is ignored, with a note. |
             | column names in capitals | They are read like lowercase ones. |

@@ -4,6 +4,7 @@ using SelfJudge.Client.Sessions;
 using SelfJudge.CommandLine;
 using SelfJudge.Modeling.Hosting;
 using SelfJudge.Modeling.Tensors;
+using SelfJudge.Preferences.Settings;
 
 namespace SelfJudge.Client.SharedOptions;
 

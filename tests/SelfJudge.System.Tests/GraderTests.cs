@@ -55,7 +55,8 @@ public sealed class GraderTests : IDisposable
     {
         Assert.Contains("tell the answers apart in 0 of 3 rows", await Succeed("data", "inspect", "--data", Prompts(400), "--model",
             TestData.Path("llama"), "--grader", "exact", "--max-new-tokens", "4"));
-        Assert.Contains("have had the same score", $"{await _folder.Client(Train("equal", "--grader", "exact", "--set", "stages.0.steps=5"))}");
+        Assert.Contains("have had the same score",
+            $"{await _folder.Client(Train("equal", "--grader", "exact", "--set", "stages.0.steps=5"))}");
         File.AppendAllLines(_folder["prompts.jsonl"], ["""{"prompt": "Say no more."}"""]);
         Assert.Contains("Say no more.", (await _folder.Client(Train("run", "--grader", "exact"))).Errors);
         Assert.False(Directory.Exists(_folder["run"]));

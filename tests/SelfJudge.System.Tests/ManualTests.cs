@@ -24,10 +24,10 @@ public sealed partial class ManualTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact(Explicit = true)]
-    public async Task The_tutorial_leads_from_a_checkpoint_to_a_merged_model_that_is_compared_on_prompts_it_never_saw()
+    public async Task The_sample_grader_leads_from_a_checkpoint_to_a_merged_model_that_is_compared_on_prompts_it_never_saw()
     {
-        await Open().Type([$"ln -s '{Samples}' samples",
-            .. Manual.Commands("docs/tutorial.md").Where(command => command != "selfjudge demo --quick").Select(command =>
+        await Open().Type([$"cp '{Samples}'/PythonGrader/*.py .",
+            .. Manual.Commands("samples/PythonGrader/README.md").Select(command =>
                 command.StartsWith("selfjudge train", StringComparison.Ordinal) ? $"{command} --set stages.0.steps=3" : command)]);
         Assert.Empty(File.ReadLines(_folder["train.jsonl"]).Intersect(File.ReadLines(_folder["test.jsonl"])));
         Assert.Equal(File.ReadLines(_folder["test.jsonl"]).Count() + 1, File.ReadLines(_folder["compared.jsonl"]).Count());

@@ -12,11 +12,13 @@ internal static partial class Manual
     /// <summary>The lines of a page's code blocks that name no language, joined where they are continued, and without comments.</summary>
     public static List<string> Commands(string page) =>
     [
-        .. Block().Matches(File.ReadAllText(Path.Combine(TestData.RepositoryRoot(), page)).ReplaceLineEndings("\n"))
-            .Where(block => block.Groups[1].Length == 0)
-            .SelectMany(block => block.Groups[2].Value.Replace("\\\n", " ", StringComparison.Ordinal).Split('\n'))
+        .. Blocks(page, "").SelectMany(block => block.Replace("\\\n", " ", StringComparison.Ordinal).Split('\n'))
             .Select(line => line.Split(" # ")[0].Trim().TrimStart('$', ' ')).Where(line => line.Length > 0),
     ];
+
+    public static IEnumerable<string> Blocks(string page, string language) =>
+        Block().Matches(File.ReadAllText(Path.Combine(TestData.RepositoryRoot(), page)).ReplaceLineEndings("\n"))
+            .Where(block => block.Groups[1].Value == language).Select(block => block.Groups[2].Value);
 
     [GeneratedRegex("^```(\\w*)\n(.*?)^```$", RegexOptions.Singleline | RegexOptions.Multiline)]
     private static partial Regex Block();

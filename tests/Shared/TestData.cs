@@ -10,12 +10,14 @@ internal static class TestData
 {
     private const string Shared = "shared/";
 
+    private static string ThirdParty => Environment.GetEnvironmentVariable("SELFJUDGE_TEST_DATA") ?? "../shared/data";
+
     /// <summary>The path of a file or folder. Skips the calling test where third parties' is absent.</summary>
     public static string Path(string relative)
     {
         var isShared = relative.StartsWith(Shared, StringComparison.Ordinal);
         var path = System.IO.Path.GetFullPath(isShared
-            ? System.IO.Path.Combine(RepositoryRoot(), "..", "shared", "data", relative[Shared.Length..])
+            ? System.IO.Path.Combine(RepositoryRoot(), ThirdParty, relative[Shared.Length..])
             : System.IO.Path.Combine(RepositoryRoot(), "tests", "data", relative));
         Assert.SkipWhen(isShared && !System.IO.Path.Exists(path), $"needs third-party data: {path} is not there");
         Assert.True(System.IO.Path.Exists(path), $"{path} is not there");

@@ -1,7 +1,6 @@
 using SelfJudge.Abstractions;
 using SelfJudge.Modeling.Checkpoints;
 using SelfJudge.Modeling.Hosting;
-using SelfJudge.Runs.Judging;
 using SelfJudge.Runs.Models;
 
 namespace SelfJudge.Grains.Replicas;

@@ -3,6 +3,7 @@ using SelfJudge.Answering;
 using SelfJudge.CommandLine;
 using SelfJudge.Modeling.Hosting;
 using SelfJudge.Modeling.Tensors;
+using SelfJudge.Preferences.Settings;
 
 namespace SelfJudge.Hosting;
 

@@ -11,7 +11,7 @@ internal static class TextFormats
     private const string Label = "[a-z0-9]+(-[a-z0-9]+)*", Host = $@"({Label}\.)+[a-z][a-z]+";
     private const string Byte = @"(25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)", Hex = "[0-9a-f]", Group = Hex + "{1,4}";
     private const string Path = $@"([\w.~!$&'()*+,;=:@/?-]|%[0-9A-F][0-9A-F])*";
-    private const string Uri = $@"[a-z]+://({Host}|localhost)(:[1-9]\d?\d?\d?)?([/?]{Path})?(#{Path})?";
+    private const string Uri = $@"[a-z]+://(?![a-z0-9.-]{{64}})({Host}|localhost)(:[1-9]\d?\d?\d?)?([/?]{Path})?(#{Path})?";
 
     /// <summary>Formats of the standard that have no pattern here. Any other unknown format is an annotation.</summary>
     public static IReadOnlyList<string> Unenforced { get; } = ["regex", "uri-template", "relative-json-pointer"];

@@ -18,8 +18,8 @@ public sealed record Recipe
     public ulong Seed { get; init; } = 1;
 
     [Setting("The version of the training rules. Revision 3 turns on the negatives, stop_on_drift and share_passes of stages, and hides "
-        + "thoughts from judges. Revision 4 adds two signs of drift. A stored run without this key has revision 1 and keeps it. "
-        + "The change log lists all differences.",
+        + "thoughts from judges. Revision 4 adds two signs of drift, and teaches answers in the form of their prompts. "
+        + "A stored run without this key has revision 1 and keeps it. The change log lists all differences.",
         AtLeast = Revisions.First, AtMost = Revisions.Latest)]
     public int Revision { get; init; } = Revisions.Second;
 

@@ -153,6 +153,7 @@ public static class RecipeFile
         return new(from key in SettingKeys.Of(settings.GetType()).Values
                    where RecipeKeys.AppliesTo(key, method)
                    let value = key.Property.GetValue(settings)
+                   where value is not "" || key.Setting.IsRequired // an optional text that was left out
                    where defaults is null || key.Setting.IsRequired || Text(value) != Text(key.Property.GetValue(defaults))
                    select KeyValuePair.Create(key.Name, Plain(value, method, onlyChosen)));
 

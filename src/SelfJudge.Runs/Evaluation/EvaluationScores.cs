@@ -7,7 +7,6 @@ using SelfJudge.Preferences.Templates;
 using SelfJudge.Preferences.Tournaments;
 using SelfJudge.Runs.Folders;
 using SelfJudge.Runs.Logs;
-using SelfJudge.Runs.Reporting;
 using SelfJudge.Runs.Worlds;
 using SelfJudge.World;
 

@@ -4,7 +4,6 @@ using SelfJudge.Modeling.Hosting;
 using SelfJudge.Preferences.Randomness;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Runs.Folders;
-using SelfJudge.Runs.Judging;
 
 namespace SelfJudge.Runs.Models;
 

@@ -10,7 +10,6 @@ using SelfJudge.Preferences.Methods;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Preferences.Templates;
 using SelfJudge.Runs.Folders;
-using SelfJudge.Runs.Judging;
 using SelfJudge.Runs.Models;
 using SelfJudge.Runs.Stages;
 using SelfJudge.Runs.Worlds;

@@ -132,8 +132,8 @@ public sealed class ToolCallTests(ToolCallTests.Served served) : IClassFixture<T
         await using var services = Services(TestData.Path("tool-list.jinja"));
         using var agent = new FunctionInvokingChatClient(services.GetRequiredService<IChatClient>()) { MaximumIterationsPerRequest = 1 };
         var days = new List<DateOnly>();
-        var response = await agent.GetResponseAsync<DayOfWeek>("go",
-            new ChatOptions { Tools = [AIFunctionFactory.Create((DateOnly d) => days.Add(d), "f")], ToolMode = ChatToolMode.RequireAny, Seed = 1 });
+        var response = await agent.GetResponseAsync<DayOfWeek>("go", new ChatOptions
+        { Tools = [AIFunctionFactory.Create((DateOnly d) => days.Add(d), "f")], ToolMode = ChatToolMode.RequireAny, Seed = 1 });
         Assert.Single(days);
         Assert.Contains($"\"{response.Result}\"", response.Text);
     }

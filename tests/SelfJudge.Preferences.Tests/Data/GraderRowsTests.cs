@@ -2,6 +2,8 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using Parquet.Serialization;
 using SelfJudge.Preferences.Data;
+using SelfJudge.Preferences.Recipes;
+using SelfJudge.Tests.Shared;
 
 namespace SelfJudge.Preferences.Tests.Data;
 
@@ -10,6 +12,15 @@ public sealed class GraderRowsTests : IDisposable
     private readonly string _folder = Directory.CreateTempSubdirectory("selfjudge-").FullName;
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);
+
+    [Fact]
+    public void A_recipe_that_names_only_a_column_of_prompts_can_be_stored()
+    {
+        var recipe = RecipeFile.Load(Path.Combine(TestData.RepositoryRoot(), "recipes", "grpo-lora.yaml"),
+            ["data.pairs=a.csv", "data.columns.prompt=q"]);
+        File.WriteAllText(In("yaml"), RecipeFile.Render(recipe));
+        Assert.Equal(new ColumnPaths { Prompt = "q" }, RecipeFile.LoadOfRun(In("yaml")).Data.Columns);
+    }
 
     [Fact]
     public async Task A_grader_gets_the_same_row_from_every_format()

@@ -81,6 +81,15 @@ public sealed class ProbeTests
     }
 
     [Fact]
+    public void Without_labels_an_answer_beats_a_restatement_that_looks_more_relevant()
+    {
+        var probe = new Probe { Relevance = new(new ProbeHead([Features[0]], [[1]]), 0.3) };
+        double Grade(string text, float relevance) => probe.GradeOf("How do I boil an egg?", text,
+            new AnswerStates(new Dictionary<Feature, float[]> { [Features[0]] = [relevance] }, -1, 1)).Values[0];
+        Assert.True(Grade("You boil an egg.", 3) < Grade("Lower it into simmering water for seven minutes.", 1));
+    }
+
+    [Fact]
     public void A_probe_keeps_its_bits_in_its_file_and_a_later_format_is_refused()
     {
         var probe = new Probe { Reader = "a", Preference = ProbeFit.Of(Features, Pairs(20, strength: 2)) };
