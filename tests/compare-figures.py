@@ -5,7 +5,7 @@ import sys
 from pathlib import Path
 
 # Times and places differ from run to run.
-IGNORED = re.compile(r"step_time|[a-z_]*seconds|tokens|(rollout/)?tokens_per_second|idle_ratio/.*|host/.*|run_id|output|seal|recipe")
+IGNORED = re.compile(r"step_time|[a-z_]*seconds|tokens|(rollout/)?tokens_per_second|idle_ratio/.*|host/.*|run_id|output|seal|recipe|version")
 
 
 def read(path):

@@ -38,7 +38,7 @@ try {
   await page.getByText(step).waitFor({ state: "detached" });
   await look("bracket", ".matches td");
   await follow("Cluster");
-  await look("cluster-run", ".silo h2:text('embedded')");
+  await look("cluster-run", ".silo h2:has-text('embedded')");
   assert.match(await page.innerText(".flow"), /Trainer.*Policy version/s);
   await follow("Jobs");
   await look("jobs", ".state:has-text('Running')");

@@ -36,7 +36,7 @@ try {
   // The host comes back, and the batch goes on with both.
   await page.check("#live");
   await page.locator(".title .state").waitFor({ state: "detached" });
-  await page.getByText("host-1 ended").waitFor();
+  await page.locator(".key:has-text('host-1 ended')").first().waitFor();
   await look("cluster", ".headline:has-text('bottleneck')");
   // Which grain is slow? Each count leads to its grains, and each grain to its calls and its silo.
   await follow("Policy replicas");

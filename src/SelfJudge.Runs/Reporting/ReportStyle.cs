@@ -62,6 +62,7 @@ public static class ReportStyle
         .range .interval { stroke-width: 6; stroke-linecap: round; opacity: .4; } .range circle { fill: var(--tone); stroke: var(--card); }
         .figures { display: grid; grid-template-columns: repeat(auto-fit, minmax(130px, 1fr)); gap: 12px 24px; margin: 18px 0 0; padding-top: 16px; border-top: 1px solid var(--line); }
         .figures dt { color: var(--soft); font-size: 13px; } .figures dd { margin: 0; font-size: 22px; font-weight: 600; letter-spacing: -.02em; }
+        .card > .figures:first-child { margin-top: 0; padding-top: 0; border-top: 0; }
         .figures small { display: block; }
         .stepper { display: flex; flex-wrap: wrap; gap: 12px 14px; margin: 0; padding-block: 14px; list-style: none; }
         .stepper li { display: flex; flex: 1 1 150px; gap: 10px; align-items: center; line-height: 1.3; }
