@@ -253,6 +253,7 @@ public sealed class SelfJudgeServer : IAsyncDisposable
             // Now, so that a file which cannot be used is an error of its own, and not one of a host half started.
             var connection = SqliteStorage.Prepare(storage);
             silo.AddAdoNetGrainStorageAsDefault(o => (o.Invariant, o.ConnectionString) = (SqliteStorage.Invariant, connection));
+            silo.Services.AddSingleton(_ => new SqliteRecords(connection));
         }
         else
             silo.AddMemoryGrainStorageAsDefault();

@@ -39,7 +39,7 @@ public sealed class AlignTests : IDisposable
         foreach (var file in Directory.GetFiles(TestData.Path($"families/{family}")))
             File.Copy(file, _folder[$"model/{Path.GetFileName(file)}"]);
         _folder.Write("model/chat_template.jinja", traits.Source());
-        _folder.Write("few.jsonl", [.. File.ReadLines(_folder[Pairs()]).Take(30)]);
+        _folder.Write("few.jsonl", [.. File.ReadLines(_folder[Pairs()]).Take(60)]);
         Assert.Contains("The result is ", await Succeed(["align", "--model", "model", "--data", "few.jsonl", "--out", "run",
             .. SmallRun.Set("stages.Self-Judge.steps=2", "sampling.max_new_tokens=6", "evaluation.prompts=2")]));
     }

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using Orleans.Providers;
+using Orleans.Serialization;
 using Orleans.Storage;
 using SelfJudge.Abstractions;
 
@@ -22,35 +23,44 @@ internal sealed class StoredLines
 }
 
 /// <summary>
-/// Records that are written once, in the cluster's grain storage. So a batch needs no shared folder, and no silo holds it in memory.
+/// Records that are written once, in the cluster's storage. So a batch needs no shared folder, and no silo holds it in memory.
 /// </summary>
 internal sealed class RecordStore(IServiceProvider services)
 {
-    private const string Kind = "record";
+    public const string Kind = "record";
+
+    private readonly SqliteRecords? _table = services.GetService<SqliteRecords>();
+    private readonly Serializer _serializer = services.GetRequiredService<Serializer>();
 
     private IGrainStorage Storage => services.GetRequiredKeyedService<IGrainStorage>(ProviderConstants.DEFAULT_STORAGE_PROVIDER_NAME);
 
     /// <summary>Null if there is no such record.</summary>
     public async Task<StoredLines?> Read(string owner, int number) =>
-        (await Find(owner, number)).State is { Lines.Length: > 0 } found ? found : null;
+        _table?.Read(owner, number) is { } bytes ? _serializer.Deserialize<StoredLines>(bytes)
+        : _table is not { HasEarlier: false } && (await Find(owner, number)).State is { Lines.Length: > 0 } found ? found : null;
 
     /// <summary>Writes a record unless another writer was first. Returns the record that stands.</summary>
-    public async Task<StoredLines> Add(string owner, int number, StoredLines record)
+    public async Task<StoredLines> Add(string owner, int number, StoredLines record) =>
+        await (_table?.Add(owner, number, _serializer.SerializeToArray(record)) ?? AddAsState(owner, number, record)) ? record
+            : await Read(owner, number) ?? throw new IOException($"{owner} has been deleted");
+
+    private async Task<bool> AddAsState(string owner, int number, StoredLines record)
     {
         try
         {
             await Storage.WriteStateAsync(Kind, IdOf(owner, number), new GrainState<StoredLines>(record));
-            return record;
+            return true;
         }
         catch (InconsistentStateException)
         {
-            return await Read(owner, number) ?? throw new IOException($"{owner} has been deleted");
+            return false;
         }
     }
 
     public async Task Remove(string owner, int number)
     {
-        if (await Find(owner, number) is { State.Lines.Length: > 0 } found)
+        await (_table?.Remove(owner, number) ?? Task.CompletedTask);
+        if (_table is not { HasEarlier: false } && await Find(owner, number) is { State.Lines.Length: > 0 } found)
             await Storage.ClearStateAsync(Kind, IdOf(owner, number), found);
     }
 
