@@ -100,12 +100,13 @@ internal sealed record ClusterAddress(IPEndPoint? Gateway, ClusterStore? Store, 
 
     public override string ToString() => Store?.AddressOf(ClusterId) ?? $"{Gateway}";
 
-    private static async Task<bool> IsListening(IPEndPoint gateway)
+    // With credentials, or the silo would log a refusal. If they are wrong, the connection that follows says so.
+    private async Task<bool> IsListening(IPEndPoint gateway)
     {
-        using var connection = new TcpClient(gateway.AddressFamily);
-        var connecting = connection.ConnectAsync(gateway).WaitAsync(AnswerLimit);
+        using var patience = new CancellationTokenSource(AnswerLimit);
+        var connecting = OpenCredentials().Try(gateway, patience.Token);
         await connecting.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        return connecting.IsCompletedSuccessfully;
+        return connecting.Exception?.InnerException is not SocketException;
     }
 
     private static (ClusterStore Store, string ClusterId)? SplitStore(string text) =>

@@ -20,7 +20,7 @@ internal static class CommonOptions
     public static Option<string?> Out() => new("--out") { Description = "The run's folder. The default is a new folder under runs/." };
 
     public static Option<bool> Short() =>
-        new("--short") { Description = "Write only the input's columns and the answer, without the other samples and the bracket." };
+        new("--short") { Description = "Write only the input's columns and the answer, with a hash of the settings in 'job'." };
 
     public static Option<string[]> Settings() =>
         new("--set")

@@ -51,7 +51,7 @@ internal static class ResultView
                 Console.WriteLine($"  95 %: {low:0.000}–{high:0.000} on {judge.Pairs} pairs{AccuracyText.Baselines(judge.LengthBaseline)}");
         }
         foreach (var check in result.JudgeChecks)
-            Console.WriteLine($"{check.Stage} learned from {check.Judge}: accuracy {check.Accuracy:0.000} "
+            Console.WriteLine($"{check.Stage}'s judge is {check.Judge}: accuracy {check.Accuracy:0.000} "
                 + $"({check.AccuracyCi95[0]:0.000}–{check.AccuracyCi95[1]:0.000}) on {check.Pairs} held-out pairs before training, swap "
                 + $"consistency {check.SwapConsistency:0.000}{AccuracyText.Baselines(check.LengthBaseline)}"
                 + $"{(check.Warning is null ? "" : $"; warning: {check.Warning}")}");

@@ -94,7 +94,7 @@ public sealed class ResultViewTests : IDisposable
         Assert.Contains("inconsistent: on 10.0 % of the 40 pairs judged the two orders disagree; they are ties", _printed.Lines);
         Assert.Contains("judge JSFT: accuracy 0.800 on held-out pairs, swap consistency 0.900; instruction following 0.700",
             _printed.Lines);
-        Assert.Contains("Self-Judge learned from JSFT: accuracy 0.800 (0.700–0.900) on 100 held-out pairs before training, swap "
+        Assert.Contains("Self-Judge's judge is JSFT: accuracy 0.800 (0.700–0.900) on 100 held-out pairs before training, swap "
             + "consistency 0.950; warning: too few", _printed.Lines);
         Assert.Single(_printed.Lines, l => l.StartsWith("suspicious: ", StringComparison.Ordinal));
         Assert.Contains("suspicious: Self-Judge, identical: 0.500, where healthy is at most 0.333", _printed.Lines);

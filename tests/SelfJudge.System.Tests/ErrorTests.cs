@@ -130,10 +130,10 @@ public sealed partial class ErrorTests : IDisposable
     {
         var prompts = _folder.Write("prompts.jsonl", """{"prompt": "where does the dog live ?"}""",
             """{"question": "what colour is it ?"}""");
-        await AssertFails($"{prompts}:2: the row has no \"prompt\"; write rows as {{\"prompt\": \"…\"}}; it has \"question\""
+        await AssertFails($"{prompts}:2: the row has no \"prompt\"; it has \"question\""
             + "; --columns prompt=NAME takes another column", "submit",
             prompts, "--model", _folder["model"], "--out", Run);
-        await AssertFails($"{prompts}:2: the row has no \"prompt\"; write rows as {{\"prompt\": \"…\"}}; it has \"question\""
+        await AssertFails($"{prompts}:2: the row has no \"prompt\"; it has \"question\""
             + "; --columns prompt=NAME takes another column", "train",
             "--recipe", SmallRun.Recipe("self-judge-trial.yaml"), "--model", Model(), "--set", $"data.prompts={prompts}", "--out", Run);
         _folder.Write("prompts.jsonl", """{"prompt": "where does the dog live ?""");

@@ -63,7 +63,7 @@ public sealed class LocalClusterTests : IAsyncDisposable
         // With the first silo go the membership and all others.
         var before = Processes();
         await using var watcher = _folder.StartClient("watch", batch[..10]);
-        await watcher.Line("prompts");
+        await watcher.Until(() => watcher.Output.Contains("/100 prompts", StringComparison.Ordinal), "its progress");
         using (var coordinator = System.Diagnostics.Process.GetProcessById(before[1]))
             coordinator.Kill();
         await Until(() => Task.FromResult(State["silos"]!.AsArray().All(silo => (int)silo!["restarts"]! == 1)));

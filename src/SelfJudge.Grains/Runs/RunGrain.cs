@@ -68,6 +68,19 @@ public sealed partial class RunGrain([PersistentState("run")] IPersistentState<R
             services.GetService<IModelHost>() is null ? null : GrainContext.Address.SiloAddress)
         { Judges = services.GetRequiredService<ChatJudges>() };
 
+    // A store may drop a single write. The list's grain then reads its state again, so asking twice is safe.
+    private async Task Enlist()
+    {
+        try
+        {
+            await RunningRuns.Add(this.GetPrimaryKeyString());
+        }
+        catch (OrleansException)
+        {
+            await RunningRuns.Add(this.GetPrimaryKeyString());
+        }
+    }
+
     private async Task Begin(RunExecution execution)
     {
         var before = state.State.State;
@@ -77,7 +90,7 @@ public sealed partial class RunGrain([PersistentState("run")] IPersistentState<R
         try
         {
             if (options.GoesOnByItself)
-                await RunningRuns.Add(this.GetPrimaryKeyString());
+                await Enlist();
             await Record(execution.IsCancelRequested ? RunState.Cancelling : RunState.Running, null);
         }
         catch

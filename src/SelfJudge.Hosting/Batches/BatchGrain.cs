@@ -105,8 +105,8 @@ internal sealed partial class BatchGrain([PersistentState("batch")] IPersistentS
         if (Batch.State is RunState.Running or RunState.Cancelling)
             throw new IOException($"batch {Id} is under way: cancel it first");
         // Results beyond those that are counted may have been stored too.
-        for (var index = 0; index < Math.Min(input.Lines, Batch.Done + BatchExecution.AtOnce); index++)
-            await records.Remove(Id, index);
+        foreach (var some in Enumerable.Range(0, Math.Min(input.Lines, Batch.Done + BatchExecution.AtOnce)).Chunk(BatchExecution.AtOnce))
+            await Task.WhenAll(some.Select(index => records.Remove(Id, index)));
         await new AnswerIndex(Id, records).Remove(Batch.Done + BatchExecution.AtOnce);
         // A file that was uploaded over HTTP is its owner's, and may serve other batches.
         if (Plan.Endpoint is null)

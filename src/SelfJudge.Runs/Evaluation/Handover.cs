@@ -34,7 +34,7 @@ internal sealed class Handover(Recipe recipe, RunResult result, IReadOnlyList<Me
     {
         if (result.JudgeChecks.FirstOrDefault(c => c.Stage == _last) is { Warning: { } warning })
             return ToControl($"{_last} was skipped, because its judge failed the check: {warning}",
-                recipe.ProbeReader is not null ? "A probe learns a style more easily than facts. Give it more pairs, or a larger reader."
+                recipe.ProbeReader is not null ? "A probe learns a style more easily than facts. Give it more pairs, or more --time."
                     : "A judge needs at least some hundred training pairs to leave chance. Give it more time or more pairs.");
         var watch = new StageWatch(recipe, recipe.Stages[^1], metrics.Where(m => m.Stage == _last));
         if (watch.Drift is { } drift)

@@ -71,6 +71,21 @@ public sealed class BatchGrainTests : IDisposable
         Assert.StartsWith($"{Model} has changed since the batch was submitted", failed.Message, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task A_record_is_written_once_and_those_of_an_earlier_version_are_kept()
+    {
+        await using (var earlier = await Start(hasHost: false))
+            await earlier.Services.GetRequiredKeyedService<Orleans.Storage.IGrainStorage>("Default").WriteStateAsync("record",
+                GrainId.Create("record", "b/0"), new GrainState<StoredLines>(new() { Lines = ["old"] }));
+        await using var silo = await Start(hasHost: false);
+        var records = silo.Services.GetRequiredService<RecordStore>();
+        var written = await Task.WhenAll(Enumerable.Range(0, 50).Select(i => records.Add("b", 1, new() { Lines = [$"{i}"] })));
+        Assert.All(written, record => Assert.Equal(["0"], record.Lines));
+        Assert.Equal(["old"], (await records.Read("b", 0))!.Lines);
+        await Task.WhenAll(records.Remove("b", 0), records.Remove("b", 1));
+        Assert.Null(await records.Read("b", 0) ?? await records.Read("b", 1));
+    }
+
     private async Task<SelfJudgeServer> Start(bool hasHost, CallersRoots? roots = null)
     {
         var server = SelfJudgeServer.Build(new ServerOptions

@@ -131,8 +131,8 @@ public sealed class PreferenceFilesTests : IDisposable
     public void A_row_without_a_prompt_says_what_it_has_instead(string row, string instead)
     {
         Write(row);
-        Assert.Equal($"{_file}:1: the row has no \"prompt\"; write rows as {{\"prompt\": \"…\"}}{instead}"
-            + (row[0] == '{' ? "; --columns prompt=NAME takes another column" : ""),
+        Assert.Equal($"{_file}:1: the row has no \"prompt\"{instead}"
+            + (row[0] == '{' ? "; --columns prompt=NAME takes another column" : "; write rows as {\"prompt\": \"…\"}"),
             Assert.Throws<DataException>(() => PreferenceFiles.ReadPrompts(_file).ToList()).Message);
     }
 

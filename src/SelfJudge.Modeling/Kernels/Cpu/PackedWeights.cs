@@ -1,5 +1,7 @@
 using System.Numerics.Tensors;
+using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
+using System.Runtime.Intrinsics;
 using SelfJudge.Modeling.Tensors;
 using static TorchSharp.torch;
 using Tensor = TorchSharp.torch.Tensor;
@@ -96,6 +98,8 @@ internal sealed unsafe class PackedWeights(int outputs, int inputs, bool isFloat
         }
     }
 
+    // A load is over before the runtime would optimize this by itself.
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private void Narrow(Span<float> row, Span<ushort> target)
     {
         if (isFloat16)
@@ -105,8 +109,12 @@ internal sealed unsafe class PackedWeights(int outputs, int inputs, bool isFloat
         }
 
         var bits = MemoryMarshal.Cast<float, uint>(row);
-        TensorPrimitives.ShiftRightLogical(bits, 16, bits);
-        TensorPrimitives.ConvertTruncating<uint, ushort>(bits, target);
+        var i = 0;
+        for (; i + 2 * Simd.Width <= bits.Length; i += 2 * Simd.Width)
+            Vector256.Narrow(Vector256.Create<uint>(bits[i..]) >>> 16, Vector256.Create<uint>(bits[(i + Simd.Width)..]) >>> 16)
+                .CopyTo(target[i..]);
+        for (; i < bits.Length; i++)
+            target[i] = (ushort)(bits[i] >> 16);
     }
 
     private void Widen(ushort* halves, float* target, int count)

@@ -123,8 +123,9 @@ internal static class KnownLayouts
         if (row.Has("prompt") && row.Value("instruction") is null)
             throw row.NoText("prompt");
         return row.Has("instruction") ? User(row, "instruction")
-            : throw new KeyNotFoundException($"the row has no \"prompt\"; write rows as {{\"prompt\": \"…\"}}; {row.Describe()}"
-                + (row.ValueKind == JsonValueKind.Object ? "; --columns prompt=NAME takes another column" : ""));
+            : throw new KeyNotFoundException($"the row has no \"prompt\"; {row.Describe()}"
+                + (row.ValueKind == JsonValueKind.Object ? "; --columns prompt=NAME takes another column"
+                    : "; write rows as {\"prompt\": \"…\"}"));
     }
 
     /// <summary>The column of a dialogue that ends with the user's turn; null if the row has none.</summary>
