@@ -19,6 +19,7 @@ public sealed partial class ManualTests
         Assert.NotEmpty(shown);
         var missing = shown.FindAll(line => !Regex.IsMatch(printed, PatternOf(line)));
         Assert.True(missing.Count == 0, $"not printed:\n{string.Join('\n', missing)}\nprinted:\n{printed}");
+        Assert.DoesNotContain("who does not have", printed);
         Assert.Contains("\n\"120\",\"How do I wrap a present?\",", File.ReadAllText(_folder["answers.csv"]));
     }
 
