@@ -62,7 +62,7 @@ public sealed partial class RunGrainTests
         gate.Open();
         Assert.Equal((RunState.Completed, null), ((await ending).State, (await ending).Message));
         Assert.Equal(1, cluster.Calls.Begun.Items.Count(c => c.Method == "OpenStage"));
-        Assert.Equal(3 + 3, cluster.Calls.Begun.Items.Count(c => c.Method == "Play")); // prompts and tournaments, none asked twice
+        Assert.Equal(3 + 3, cluster.Calls.Begun.Items.Count(c => c.Method is "Play" or "PlayTimed")); // no prompt or tournament twice
     }
 
     [Fact]
