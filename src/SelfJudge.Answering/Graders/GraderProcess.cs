@@ -15,9 +15,12 @@ internal sealed class GraderProcess : IDisposable
 
     private readonly Process _process;
     private readonly TimeProvider _time;
-    private readonly Channel<string> _lines = Channel.CreateBounded<string>(1);
+    // Lines that were read together stay together, so that a second one is known before the next request is sent.
+    private readonly Channel<List<string>> _lines = Channel.CreateBounded<List<string>>(1);
     private readonly Task _listening;
     private volatile string _errors = "";
+    private List<string> _unasked = [];
+    private long _answers;
 
     /// <exception cref="GraderException">The program cannot be started.</exception>
     public GraderProcess(ProcessStartInfo start, Action<string> printed, TimeProvider time)
@@ -40,11 +43,16 @@ internal sealed class GraderProcess : IDisposable
         _listening.Ignore();
     }
 
+    /// <summary>Whether it printed more scores than it was asked for, so that some may have gone to the wrong prompts.</summary>
+    public bool IsOutOfStep => _answers > 1 && _unasked.Exists(GraderProtocol.AreScores);
+
     /// <exception cref="GraderException">The program ended, took too long, or spoke without being asked.</exception>
     public async Task<string> Ask(string line, TimeSpan limit)
     {
         // Its answers would otherwise belong to the wrong prompts from now on.
-        if (_lines.Reader.TryRead(out var unasked))
+        if (_lines.Reader.TryRead(out var late))
+            _unasked.AddRange(late);
+        if (_unasked is [var unasked, ..])
             throw new GraderException($"printed {GraderProtocol.Quote(unasked)} without being asked: print notes to the error stream");
         try
         {
@@ -93,7 +101,10 @@ internal sealed class GraderProcess : IDisposable
     private async Task<string> Exchange(string line)
     {
         await _process.StandardInput.WriteAsync(line + "\n");
-        return await _lines.Reader.ReadAsync();
+        var lines = await _lines.Reader.ReadAsync();
+        _answers++;
+        _unasked = lines[1..];
+        return lines[0];
     }
 
     // Not by ReadLineAsync, which would keep an endless line in memory.
@@ -104,15 +115,20 @@ internal sealed class GraderProcess : IDisposable
         try
         {
             while (await output.ReadAsync(buffer) is > 0 and var count)
+            {
+                var lines = new List<string>();
                 foreach (var character in buffer.Take(count))
                     if (character != '\n' && line.Length < GraderProtocol.LongestAnswer)
                         line.Append(character);
                     else
                     {
                         if (line.ToString() is var text && !string.IsNullOrWhiteSpace(text))
-                            await _lines.Writer.WriteAsync(text);
+                            lines.Add(text);
                         line.Clear();
                     }
+                if (lines.Count > 0)
+                    await _lines.Writer.WriteAsync(lines);
+            }
         }
         finally
         {

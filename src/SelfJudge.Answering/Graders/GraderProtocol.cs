@@ -48,6 +48,8 @@ internal static class GraderProtocol
         return RegisteredGrader.FindProblem(scores, completions) is { } problem ? throw new GraderException(problem) : scores;
     }
 
+    public static bool AreScores(string answer) => Parsed(answer) is not null;
+
     public static string Quote(string text) => $"'{(text.Length > Quoted ? text[..Quoted] + "…" : text).Trim()}'";
 
     private static List<double?>? Parsed(string answer)

@@ -9,6 +9,9 @@ namespace SelfJudge.Answering.Graders;
 internal sealed class ProgramGrader(ProcessStartInfo start, Func<Candidates, JsonObject> request, GraderRecipe grader, TimeProvider time)
     : IGrader, IDisposable
 {
+    private const string OutOfStep = "printed more lines of scores than it was asked for, so earlier prompts may have got the wrong "
+        + "scores: print exactly one line for each request";
+
 #pragma warning disable CA2213 // Prompts may still wait for their turn, and the semaphore holds nothing of the system.
     private readonly SemaphoreSlim _turn = new(1);
 #pragma warning restore CA2213
@@ -66,12 +69,14 @@ internal sealed class ProgramGrader(ProcessStartInfo start, Func<Candidates, Jso
             {
                 var scores = GraderProtocol.Scores(await process.Ask(line, TimeSpan.FromSeconds(grader.Timeout)), completions);
                 _prints.Show();
-                return scores;
+                return process.IsOutOfStep ? throw new GraderException(OutOfStep) : scores;
             }
             catch (GraderException e)
             {
                 _process = null;
                 var lastWords = await process.End();
+                if (process.IsOutOfStep)
+                    throw _givenUp = new GraderException(OutOfStep + lastWords);
                 if (attempt == GraderProtocol.Attempts)
                     throw _givenUp = new GraderException($"failed {attempt} times in a row, and last {e.Message}{lastWords}");
             }

@@ -82,6 +82,14 @@ public sealed class ProgramGraderTests : IDisposable
             Assert.Equal([1, 2], await grader.Ask(null, "a", "b"));
     }
 
+    [Fact]
+    public async Task A_second_line_that_comes_after_the_next_request_is_an_error()
+    {
+        using var grader = Program($$"""read -r a; {{Answer}}; read -r b; printf '{"scores": [9, 9]}\n{"scores": [1, 2]}\n'""");
+        Assert.Equal([1, null], await grader.Ask(null, "a", "b"));
+        Assert.Contains("more lines of scores than it was asked for", await grader.Failure());
+    }
+
     [Theory]
     [InlineData("texts", """{"prompt": "Grüß mich.", "bonus": 10}""", 22, 24)]
     [InlineData("messages", """{"prompt": [{"role": "user", "content": "Grüß mich."}], "bonus": 10}""", 22, 24)]
