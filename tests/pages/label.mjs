@@ -23,7 +23,7 @@ try {
   const address = (await selfjudge("cluster", "up", "--silos", "1", "--detach", "--port", "0")).match(/browser: +(\S+)/)[1];
   await selfjudge("train", "taught.yaml", "--teacher", "me", "--labels", `${keys.length}`, "--cluster", "local", "--detach", "--out", "taught");
   await page.goto(new URL("/runs/taught", address).href);
-  await page.getByText("waiting for labels").waitFor();
+  await page.getByText("waiting for labels").first().waitFor();
   await page.getByText("Label pairs").click();
   const picked = [];
   for (const [done, key] of keys.entries()) {
