@@ -69,7 +69,7 @@ public sealed class RunPlanner(Recipe recipe, TrainingData? data, PlanTarget tar
             if (measures)
             {
                 progress($"dry run of {stage.Name}");
-                plan = plan with { Measured = await new DryRun(recipe, stage, data!, target.Host).Measure(baseline, cancellation) };
+                plan = plan with { Measured = await DryRun.Measure(recipe, stage, data!, target.Host, baseline, cancellation) };
             }
             stages.Add(plan);
         }

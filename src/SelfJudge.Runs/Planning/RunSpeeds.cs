@@ -6,14 +6,11 @@ using SelfJudge.Modeling.Sampling;
 using SelfJudge.Modeling.Tokenizers;
 using SelfJudge.Preferences.Data;
 using SelfJudge.Preferences.Methods;
-using SelfJudge.Preferences.Randomness;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Preferences.Sampling;
 using SelfJudge.Preferences.Settings;
 using SelfJudge.Preferences.Templates;
-using SelfJudge.Runs.Folders;
 using SelfJudge.Runs.Judging;
-using SelfJudge.Runs.Models;
 using SelfJudge.Runs.Stages;
 
 namespace SelfJudge.Runs.Planning;
@@ -37,15 +34,14 @@ public sealed record RunSpeeds(IReadOnlyDictionary<string, double> Steps, double
         CancellationToken cancellation)
     {
         using var host = new ModelHost(options);
-        var start = await RunModels.EnsureLoaded(host, Timing.Run, recipe, new RunFolder("."), null);
-        return await new Timing(recipe, data, host, start, probe.TotalSeconds, cancellation).Measure();
+        var rehearsal = new Rehearsal(recipe, host, cancellation);
+        await rehearsal.Load();
+        return await new Timing(recipe, data, host, rehearsal, Rehearsal.Start, probe.TotalSeconds, cancellation).Measure();
     }
 
-    private sealed class Timing(Recipe recipe, TrainingData data, ModelHost host, string model, double seconds,
+    private sealed class Timing(Recipe recipe, TrainingData data, ModelHost host, Rehearsal rehearsal, string model, double seconds,
         CancellationToken cancellation)
     {
-        public const string Run = "plan";
-
         private const int PairsLookedAt = 400, StepsLookedAt = 16, SmallestBatch = 2, Batch = 16;
 
         // Not every prompt yields a pair: samples may be identical, or their grades too close.
@@ -125,8 +121,7 @@ public sealed record RunSpeeds(IReadOnlyDictionary<string, double> Steps, double
             var places = Places(count, round);
             var comparisons = places.Select(i => new ResponsePair(_pairs[i].Prompt, _pairs[i].Chosen, _pairs[i].Rejected));
             if (recipe.JudgeOf(stage).Kind is null)
-                await HostJudge.Verdicts(host, model, [.. comparisons], [.. recipe.TemplatesOf(stage).Select(JudgeTemplate.ByName)], null,
-                    cancellation);
+                await rehearsal.Judge(stage, model, comparisons);
             else
                 await host.LogProbsAsync(model, JudgeMetrics.Responses(_encoder, places.Select(i => _pairs[i])), cancellation);
             return places.Sum(i => SharedTokens(Encoded[i]));
@@ -147,16 +142,14 @@ public sealed record RunSpeeds(IReadOnlyDictionary<string, double> Steps, double
             return Math.Max(whole - read * promptsPerDrawn, whole / 2);
         }
 
-        private SamplePrompt Asked(int place, int samples) => new(_encoder.EncodePrompt(_pairs[place].Prompt, recipe.Sampling.MaxNewTokens),
-            [.. Enumerable.Range(0, samples).Select(s => Seeds.Derive((ulong)place, s))], recipe.Sampling)
+        private SamplePrompt Asked(int place, int samples) => rehearsal.Prompt(_pairs[place].Prompt, place, samples) with
         {
             Watcher = new Lengths([.. Enumerable.Range(place * samples, samples).Select(i => Encoded[i % Encoded.Count].Chosen.Length)]),
         };
 
         private async Task<(double PerToken, double TokensOfStep)> Training(StageRecipe stage)
         {
-            var spec = StageSpec.Of(Run, recipe, stage with { Adapter = recipe.AdapterOf(stage) }, model);
-            await using var training = await host.OpenTrainingAsync(spec, cancellation);
+            await using var training = await rehearsal.Open(stage with { Adapter = recipe.AdapterOf(stage) }, model);
             var perToken = await SecondsPerToken(async (count, round) =>
             {
                 var objective = Steps(stage with
