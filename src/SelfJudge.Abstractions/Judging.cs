@@ -1,5 +1,4 @@
 using SelfJudge.Preferences.Judging;
-using SelfJudge.Preferences.Probes;
 using SelfJudge.Preferences.Sampling;
 using SelfJudge.Preferences.Settings;
 using SelfJudge.Preferences.Templates;
@@ -94,9 +93,9 @@ public sealed record TournamentRequest
     [Id(15)]
     public IReadOnlyList<int>? Unanswered { get; init; }
 
-    /// <summary>As <see cref="Scoring.Probe"/>.</summary>
+    /// <summary>As <see cref="Scoring.Weights"/>.</summary>
     [Id(16)]
-    internal Probe? Probe { get; init; }
+    internal IJudgeWeights? Weights { get; init; }
 }
 
 /// <summary>How the completions' likelihood counts in their matches (<see cref="MatchPrior"/>).</summary>

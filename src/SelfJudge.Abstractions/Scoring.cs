@@ -1,3 +1,4 @@
+using SelfJudge.Preferences.Judging;
 using SelfJudge.Preferences.Probes;
 
 namespace SelfJudge.Abstractions;
@@ -9,9 +10,9 @@ internal enum Scorer { None, RewardModel, Grades }
 [GenerateSerializer, Immutable, Alias("sj.Scoring")]
 internal sealed record Scoring([property: Id(0)] Scorer Scorer)
 {
-    /// <summary>The probe that grades them, of which the judge's model is the reader. It travels with each request, as it learns.</summary>
+    /// <summary>What grades them on top of the judge's model; null if the model judges by itself.</summary>
     [Id(1)]
-    public Probe? Probe { get; init; }
+    public IJudgeWeights? Weights { get; init; }
 
     /// <summary>A probe on the reference that only measures relevance, beside a judge of another kind.</summary>
     [Id(2)]

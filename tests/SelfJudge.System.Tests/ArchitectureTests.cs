@@ -57,6 +57,18 @@ public sealed partial class ArchitectureTests
         Assert.True(circle is null, $"a circle of folders: {string.Join(" -> ", circle ?? [])}");
     }
 
+    // Another judge that learns would have to be added wherever the probe is named.
+    [Fact]
+    public void In_a_training_step_only_the_stages_judge_knows_the_probe()
+    {
+        string[] folders = ["SelfJudge.Runs/Stages", "SelfJudge.Grains/Prompts", "SelfJudge.Grains/Training"];
+        Assert.Equal(["StageJudge.cs"],
+            from folder in folders
+            from file in Directory.GetFiles(Path.Combine(Sources, folder), "*.cs", SearchOption.AllDirectories)
+            where Regex.IsMatch(CommentOrText().Replace(File.ReadAllText(file), ""), @"\bProbe(Learner|Judge|Reader|File|Head)?\b")
+            select Path.GetFileName(file));
+    }
+
     [Fact]
     public void A_file_can_be_read_in_one_go() =>
         Assert.All(AllFiles(), file => Assert.True(File.ReadLines(file).Count() <= 350, $"{file} has more than 350 lines"));

@@ -116,7 +116,7 @@ internal sealed class ModelClient(IGrainFactory grains, SubmittedModel model, bo
             Sampling = sampling,
             Seed = seed,
             Prior = Prior,
-            Scoring = new Scoring(Scorer.None) { Probe = probe },
+            Scoring = new Scoring(Scorer.None) { Weights = probe },
             Steering = model.Steering,
             Stop = [.. model.Stop],
         }, cancellation);
@@ -156,7 +156,7 @@ internal sealed class ModelClient(IGrainFactory grains, SubmittedModel model, bo
             Seed = Seeds.Derive(seed, "bracket"),
             Cohort = null,
             Priors = priors,
-            Probe = probe,
+            Weights = probe,
         }, cancellation), cancellation);
         while (watch is not null && await Task.WhenAny(playing, Task.Delay(WatchPeriod, CancellationToken.None)) != playing)
         {

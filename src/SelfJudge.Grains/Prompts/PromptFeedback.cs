@@ -107,7 +107,7 @@ internal sealed class PromptFeedback(IGrainFactory grains, string key, PromptReq
             Revision = request.Revision,
             Sampled = request.JudgeIsReference && !Scores.HasThoughts ? [.. sampled.Completions.Select(IdsOf)] : null,
             Unanswered = _unanswered,
-            Probe = request.Scoring?.Probe,
+            Weights = request.Scoring?.Weights,
         });
 
     private async Task<Bracket> PlayInGrain(TournamentRequest tournament)

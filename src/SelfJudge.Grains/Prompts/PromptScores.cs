@@ -62,7 +62,7 @@ internal sealed class PromptScores(IGrainFactory grains, PromptRequest request, 
             return [.. rewards.Select(reward => new Grade([reward]))];
         }
         return _scoring.Scorer == Scorer.None ? null
-            : await Ask(new RemoteJudge(grains, request.JudgeHost, request.JudgeModel, request.JudgeTemplates, _scoring.Probe), "judge",
+            : await Ask(new RemoteJudge(grains, request.JudgeHost, request.JudgeModel, request.JudgeTemplates, _scoring.Weights), "judge",
                 request is { JudgeIsReference: true, Feedback: FeedbackKind.Tournament });
     }
 

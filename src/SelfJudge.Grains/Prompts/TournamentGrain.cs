@@ -27,7 +27,7 @@ public sealed class TournamentGrain : Grain, ITournamentGrain, IWatchedTournamen
     {
         var time = ServiceProvider.GetRequiredService<TimeProvider>();
         var starts = new List<DateTimeOffset>();
-        var matches = new Matches(new RemoteJudge(GrainFactory, request.JudgeHost, request.JudgeModel, request.Templates, request.Probe),
+        var matches = new Matches(new RemoteJudge(GrainFactory, request.JudgeHost, request.JudgeModel, request.Templates, request.Weights),
             CompareRequest.CandidatesOf(request.Turns, request.Responses, request.Sampled), request.Priors, request.Cohort)
         {
             Unanswered = request.Unanswered ?? [],

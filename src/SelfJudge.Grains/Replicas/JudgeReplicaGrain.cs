@@ -29,7 +29,7 @@ public sealed class JudgeReplicaGrain(IModelHost host, ChatJudges chats) : Grain
     // Use the thread pool: the grain's own thread would encode a batch's prompts one by one while the device waits.
     Task<CompareResponse> IComparingGrain.Compare(CompareRequest request, CancellationToken cancellation) => Task.Run(async () =>
     {
-        var judgments = await chats.Of(request.Model, host, request.Templates, request.Probe).Compare(
+        var judgments = await chats.Of(request.Model, host, request.Templates, request.Weights).Compare(
             CompareRequest.CandidatesOf(request.Turns, request.Texts, request.Sampled), request.Pairs, request.Cohort, cancellation);
         return new CompareResponse([.. judgments.Verdicts], judgments.Grades?.ToList());
     }, cancellation);

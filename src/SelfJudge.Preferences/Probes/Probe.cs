@@ -26,7 +26,7 @@ internal sealed record RelevanceHead(ProbeHead Head, double LikelihoodSpread)
 internal sealed record ReaderSample(string Prompt, string Answer);
 
 /// <summary>A judge that consists of linear heads on the hidden states of a frozen model, its reader.</summary>
-internal sealed record Probe
+internal sealed record Probe : IJudgeWeights
 {
     public const double UsualRelevance = 0.8;
 

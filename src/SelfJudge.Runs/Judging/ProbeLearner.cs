@@ -1,5 +1,6 @@
 using SelfJudge.Modeling.Checkpoints;
 using SelfJudge.Preferences.Data;
+using SelfJudge.Preferences.Judging;
 using SelfJudge.Preferences.Probes;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Preferences.Templates;
@@ -14,6 +15,9 @@ namespace SelfJudge.Runs.Judging;
 /// </summary>
 internal sealed class ProbeLearner(ProbeReader reader, Recipe recipe, RunFolder folder, PhaseMeter phase)
 {
+    // Fewer held-out pairs than these can hardly tell a judge from chance.
+    private const int EnoughPairs = 100;
+
     private readonly Lock _changing = new();
     private readonly Dictionary<(string Prompt, string Chosen, string Rejected), StateDifference> _read = [];
     private IReadOnlyList<StateDifference> _ofData = [];
@@ -27,8 +31,6 @@ internal sealed class ProbeLearner(ProbeReader reader, Recipe recipe, RunFolder 
         RelevanceWeight = recipe.Judge.Probe.Relevance,
         LikelihoodWeight = recipe.Judge.Probe.Likelihood,
     };
-
-    public ProbeReader Reader => reader;
 
     public static async Task<RelevanceHead> RelevanceOf(ProbeReader reader, PhaseMeter phase)
     {
@@ -80,10 +82,20 @@ internal sealed class ProbeLearner(ProbeReader reader, Recipe recipe, RunFolder 
         Change(probe => probe with { Relevance = head });
     }
 
-    /// <summary>For each pair, 1 if the labels' head prefers the chosen answer, 0 if the other, and one half if neither.</summary>
-    public Task<IReadOnlyList<double>> Judge(IReadOnlyList<PreferenceExample> pairs, ProbeHead head) =>
-        phase.InBatches<PreferenceExample, double>("judging held-out pairs", pairs, async some =>
+    /// <summary>Measures the labels' head on held-out pairs; null without either.</summary>
+    /// <param name="mayUseLabels">Whether few held-out pairs are joined by the labelled ones, each judged by a fit without it.</param>
+    public async Task<JudgeCheck?> Measure(IReadOnlyList<PreferenceExample> pairs, bool mayUseLabels)
+    {
+        if (pairs.Count == 0 || Probe.Preference is not { Head: var head } learned)
+            return null;
+        var started = reader.Host.Time.GetTimestamp();
+        var correct = await phase.InBatches<PreferenceExample, double>("judging held-out pairs", pairs, async some =>
             [.. (await reader.Read(some, head.Features)).Select(both => (1 + head.Score(both[0]).CompareTo(head.Score(both[1]))) / 2.0)]);
+        var joined = mayUseLabels && pairs.Count < EnoughPairs ? learned.Pairs : 0;
+        return new JudgeCheck(pairs.Count + joined, (correct.Sum() + joined * learned.Accuracy) / (pairs.Count + joined), 1, 0,
+            correct.Average(right => right == 0.5 ? 1.0 : 0), reader.Host.Time.GetElapsedTime(started).TotalSeconds)
+        { LengthBaseline = joined > 0 ? null : JudgeMetrics.Context(pairs)[JudgeMetrics.LengthBaseline] };
+    }
 
     // A person's labels are learned while the relevance head is still being fitted.
     private void Change(Func<Probe, Probe> change)

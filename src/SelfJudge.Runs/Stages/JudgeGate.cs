@@ -12,30 +12,10 @@ namespace SelfJudge.Runs.Stages;
 /// <summary>Measures a stage's judge before the stage learns from it.</summary>
 internal sealed class JudgeGate(StageContext context, ChatJudges chats, PhaseMeter phase)
 {
-    // Fewer held-out pairs than these can hardly tell a judge from chance.
-    private const int EnoughPairs = 100;
-
-    private IReadOnlyList<PreferenceExample> Pairs =>
+    public IReadOnlyList<PreferenceExample> Pairs =>
         HeldOutSample.Of(context.Data.HeldOutPairs, context.Recipe.Judge.GatePairs, Seeds.Derive(context.Recipe.Seed, "judge gate"));
 
-    /// <summary>Measures what a probe learned from labels; null if there are none.</summary>
-    /// <param name="mayUseLabels">Whether few held-out pairs are joined by the labelled ones, each judged by a fit without it.</param>
-    public async Task<JudgeCheck?> Measure(ProbeLearner learner, bool mayUseLabels)
-    {
-        if (Pairs is not { Count: > 0 } pairs || learner.Probe.Preference is not { } learned)
-            return null;
-        var started = context.Host.Time.GetTimestamp();
-        var correct = await learner.Judge(pairs, learned.Head);
-        var joined = mayUseLabels && pairs.Count < EnoughPairs ? learned.Pairs : 0;
-        return new JudgeCheck(pairs.Count + joined, (correct.Sum() + joined * learned.Accuracy) / (pairs.Count + joined), 1, 0,
-            correct.Average(right => right == 0.5 ? 1.0 : 0), context.Host.Time.GetElapsedTime(started).TotalSeconds)
-        { LengthBaseline = joined > 0 ? null : JudgeMetrics.Context(pairs)[JudgeMetrics.LengthBaseline] };
-    }
-
-    /// <summary>
-    /// Measures any other judge on held-out pairs; null if there are none. The oracle and graders define what is better, so they are not
-    /// measured.
-    /// </summary>
+    /// <summary>Null without held-out pairs. The oracle and graders define what is better, so they are not measured.</summary>
     public async Task<JudgeCheck?> Measure(string model, bool isRewardModel)
     {
         var (recipe, stage, _, _, host, _, _) = context;

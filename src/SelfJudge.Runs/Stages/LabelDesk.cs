@@ -51,7 +51,7 @@ internal sealed class LabelDesk(StageContext context, StageJudge judge) : IStage
     {
         _step = progress.Step + 1;
         var learned = _learned;
-        var trust = JudgeTrust.Of(judge.Learner!.Probe);
+        var trust = judge.Trust!;
         if (!trust.IsTrusted && learned >= _teacher.Labels)
             Warning = $"stage {context.Stage.Name}: the labels do not show that the probe is better than chance. It learns a style more "
                 + "easily than facts. The less it has learned, the more relevance alone decides";
@@ -74,7 +74,7 @@ internal sealed class LabelDesk(StageContext context, StageJudge judge) : IStage
     private async Task Refit()
     {
         var labels = _book.Labels(_questions);
-        await judge.Learner!.Learn([.. labels.SelectMany(labelled => labelled.Pairs)]);
+        await judge.Learn(labels);
         _learned = labels.Count(labelled => !labelled.IsSkipped);
     }
 

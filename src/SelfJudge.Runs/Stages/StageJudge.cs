@@ -9,6 +9,7 @@ using SelfJudge.Preferences.Templates;
 using SelfJudge.Runs.Judging;
 using SelfJudge.Runs.Logs;
 using SelfJudge.Runs.Models;
+using SelfJudge.Runs.Teaching;
 
 namespace SelfJudge.Runs.Stages;
 
@@ -16,13 +17,14 @@ namespace SelfJudge.Runs.Stages;
 /// </summary>
 internal sealed class StageJudge(StageContext context, ChatJudges judges, PhaseMeter phase, JudgeSource source, string runId)
 {
+    private ProbeLearner? _learner;
     private Probe? _guard;
 
     /// <summary>Its id in requests.</summary>
     public string Model => source.Id;
 
-    /// <summary>Null if the run has no probe, and before <see cref="Prepare"/>.</summary>
-    public ProbeLearner? Learner { get; private set; }
+    /// <summary>How far a judge that learns labels by itself can be trusted; null for any other judge.</summary>
+    public JudgeTrust? Trust => IsProbe ? JudgeTrust.Of(_learner!.Probe) : null;
 
     public FeedbackKind Kind => Stage.Spec.Feedback switch
     {
@@ -44,7 +46,7 @@ internal sealed class StageJudge(StageContext context, ChatJudges judges, PhaseM
     /// <summary>How the next step's prompts are to ask.</summary>
     public Scoring ScoringAt(StageProgress progress) => new(IsRewardModel ? Scorer.RewardModel : Grades ? Scorer.Grades : Scorer.None)
     {
-        Probe = IsProbe && !progress.IsJudgedByReference ? Learner!.Probe : null,
+        Weights = IsProbe && !progress.IsJudgedByReference ? _learner!.Probe : null,
         Guard = _guard,
         IsByReference = progress.IsJudgedByReference,
         MeasuresKl = Recipe.KlOf(Stage) is not null,
@@ -58,12 +60,16 @@ internal sealed class StageJudge(StageContext context, ChatJudges judges, PhaseM
         if (Recipe.ProbeReader is not { } named)
             return;
         var reader = await JudgeCatalog.Open(JudgeCatalog.Of(named, runId, Recipe, context.Folder), context.Host, judges, Recipe);
-        Learner = await Task.Run(() => new ProbeLearner(new ProbeReader(context.Host, reader), Recipe, context.Folder, phase));
-        if (Learner.Restore() && Stage.Teacher is null)
+        _learner = await Task.Run(() => new ProbeLearner(new ProbeReader(context.Host, reader), Recipe, context.Folder, phase));
+        if (_learner.Restore() && Stage.Teacher is null)
             return;
-        await Learner.ReadData(await Task.Run(PairsOfProbe));
-        await Learner.Learn([]);
+        await _learner.ReadData(await Task.Run(PairsOfProbe));
+        await _learner.Learn([]);
     }
+
+    /// <summary>Gives all of a teacher's labels so far to a judge that learns them by itself.</summary>
+    public Task Learn(IEnumerable<Labelled> labels) =>
+        IsProbe ? _learner!.Learn([.. labels.SelectMany(labelled => labelled.Pairs)]) : Task.CompletedTask;
 
     /// <summary>Measures the judge. A model that was taught to judge takes the probe's place if it is right more often.</summary>
     public async Task<StageProgress> Check(StageProgress progress)
@@ -72,7 +78,7 @@ internal sealed class StageJudge(StageContext context, ChatJudges judges, PhaseM
         if (!IsProbe)
             return progress with { JudgeCheck = await gate.Measure(Model, IsRewardModel) };
         var hasRival = Recipe.IsTaught(Stage) && Stage is { Teacher: null, Judge: null, Reward: null };
-        var probe = await gate.Measure(Learner!, mayUseLabels: !hasRival);
+        var probe = await _learner!.Measure(gate.Pairs, mayUseLabels: !hasRival);
         return hasRival && await gate.Measure(context.InitialModel, isRewardModel: false) is { } taught && taught.Accuracy > probe?.Accuracy
             ? progress with { JudgeCheck = taught, IsJudgedByReference = true } : progress with { JudgeCheck = probe };
     }
@@ -80,7 +86,7 @@ internal sealed class StageJudge(StageContext context, ChatJudges judges, PhaseM
     /// <summary>Fits the heads that need no labels: the probe's, and one that watches for drift beside any other judge.</summary>
     public async Task LearnRelevance(StageProgress progress)
     {
-        await (Learner?.LearnRelevance() ?? Task.CompletedTask);
+        await (_learner?.LearnRelevance() ?? Task.CompletedTask);
         if (!Recipe.WatchesRelevance(Stage) || IsProbe && !progress.IsJudgedByReference)
             return;
         var bare = new ProbeReader(context.Host, RunModels.Chain(runId, Recipe, context.Folder, Stage.From)[0].Id);
@@ -90,9 +96,9 @@ internal sealed class StageJudge(StageContext context, ChatJudges judges, PhaseM
     /// <summary>Writes how the stage's model is to be judged into its folder.</summary>
     public void Save(string folder, StageProgress progress)
     {
-        var isProbed = Learner is not null && !progress.IsJudgedByReference && !Stage.Spec.TeachesJudging;
+        var isProbed = _learner is not null && !progress.IsJudgedByReference && !Stage.Spec.TeachesJudging;
         if (isProbed)
-            ProbeFile.Write(folder, Learner!.Probe);
+            ProbeFile.Write(folder, _learner!.Probe);
         if (!isProbed || Recipe.IsTaught(Stage))
             JudgeCard.Write(folder, Recipe.TemplatesOf(Stage));
     }

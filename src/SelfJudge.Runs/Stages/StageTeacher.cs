@@ -7,7 +7,6 @@ using SelfJudge.Preferences.Randomness;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Preferences.Templates;
 using SelfJudge.Preferences.Tournaments;
-using SelfJudge.Runs.Judging;
 using SelfJudge.Runs.Teaching;
 
 namespace SelfJudge.Runs.Stages;
@@ -41,9 +40,7 @@ internal sealed class StageTeacher : IStageTeacher
 
     private StageRecipe Stage => _context.Stage;
 
-    private ProbeLearner? Learner => _context.Recipe.IsProbed(Stage) ? _judge.Learner : null;
-
-    public Task Begin(StageProgress progress) => Refit(progress.LabelsLearned);
+    public Task Begin(StageProgress progress) => _judge.Learn(_labels.Take(progress.LabelsLearned));
 
     public async Task<Lesson> Teach(StageProgress progress, IReadOnlyList<TripletBatch> batches, Func<string, IGrader> graders,
         CancellationToken cancellation)
@@ -60,23 +57,20 @@ internal sealed class StageTeacher : IStageTeacher
             _labels = _book.Labels(_questions);
         List<Labelled> earlier = [.. _labels.Take(progress.LabelsLearned)];
         List<Labelled> fresh = [.. _labels.Skip(earlier.Count).TakeWhile(labelled => labelled.Question.Step <= step)];
-        // The step's samples were graded by the probe as it was before these labels.
-        var trust = Learner is { } learner ? JudgeTrust.Of(learner.Probe)
-            : JudgeTrust.Of([.. earlier, .. fresh], progress.JudgeCheck?.Interval.Low > 0.5);
-        await Refit(earlier.Count + fresh.Count);
+        // The step's samples were graded by the judge as it was before these labels.
+        var trust = _judge.Trust ?? JudgeTrust.Of([.. earlier, .. fresh], progress.JudgeCheck?.Interval.Low > 0.5);
+        await _judge.Learn([.. earlier, .. fresh]);
         var usesJudge = trust.IsTrusted && !_teacher.Alone;
         if (!trust.IsTrusted && !_teacher.Alone)
             Warning = $"stage {Stage.Name}: the labels do not show that the judge is better than chance. Until they do, only the "
                 + "teacher's labels are learned";
         var pairs = await Task.WhenAll(fresh.Select(PairsOf));
         return new Lesson([.. pairs.SelectMany(own => own)],
-            _teacher.Alone || Learner is not null ? [] : GroupsOf([.. fresh, .. Replayed(earlier, step)]),
+            _teacher.Alone || _judge.Trust is not null ? [] : GroupsOf([.. fresh, .. Replayed(earlier, step)]),
             usesJudge ? fresh.Where(l => l.Question.Step == step).Select(l => l.Question.Index).ToHashSet()
                 : [.. batches.Select(batch => batch.PromptIndex)],
             earlier.Count + fresh.Count, Lesson.FiguresOf(earlier.Count, fresh.Count, trust, usesJudge));
     }
-
-    private Task Refit(int labels) => Learner?.Learn([.. _labels.Take(labels).SelectMany(l => l.Pairs)]) ?? Task.CompletedTask;
 
     private IReadOnlyList<Turn> PromptOf(int step, int index) => _context.Data.PromptOf(Stage, step, index);
 
