@@ -56,8 +56,8 @@ public sealed class ClusterConsoleTests : IDisposable
         var status = "";
         for (var tries = 0; tries < 100 && !status.Contains(" cpu ", StringComparison.Ordinal); tries++)
             status = await Succeed(["cluster", "status", "--cluster", first.Gateway]);
-        Assert.Matches($"(?m)^ +{first.Address} +coordinator +healthy *$", status);
-        Assert.Matches($"(?m)^ +{second.Address} +mine +healthy +cpu +0 *$", status);
+        Assert.Matches($"(?m)^ +{first.Address} +coordinator +healthy$", status);
+        Assert.Matches($"(?m)^ +{second.Address} +mine +healthy +cpu +0$", status);
     }
 
     [Fact]

@@ -81,7 +81,7 @@ public sealed class HostLossTests : IDisposable
         await using var undisturbed = Ask(command);
         var expected = await undisturbed.End();
         await using var client = Ask([.. command, .. there]);
-        while (await host.SampledTokens() == 0)
+        for (; await host.SampledTokens() == 0; await Task.Delay(50))
             Assert.False(client.HasEnded, client.Output + client.Errors);
         await host.Kill();
         Assert.False(client.HasEnded, "the answer was whole before the host died");

@@ -48,7 +48,10 @@ public sealed class UnsharedFoldersTests(UninterruptedRun uninterrupted) : IDisp
         await first.Kill();
         while (!(await _folder.Client("show", "run", "--cluster", cluster)).Output.Contains($"waiting for a silo that sees {Run}",
             StringComparison.Ordinal))
+        {
             Assert.False(client.HasEnded, client.Output + client.Errors);
+            await Task.Delay(500);
+        }
         if (isCancelled)
         {
             var cancelled = await _folder.Client("cancel", "run", "--cluster", cluster);

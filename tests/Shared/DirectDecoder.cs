@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Numerics.Tensors;
 using System.Text.Json;
 
 namespace SelfJudge.Tests.Shared;
@@ -102,7 +103,7 @@ internal sealed class DirectDecoder
     private double[] Norm(double[] x, string name)
     {
         var scale = 1 / Math.Sqrt(x.Sum(v => v * v) / x.Length + _eps);
-        return [.. x.Select((v, i) => v * scale * _weights[name][i])];
+        return [.. x.Zip(_weights[name], (v, weight) => v * scale * weight)];
     }
 
     private double[] NormHeads(double[] x, string name) => !_weights.ContainsKey(name) ? x
@@ -121,8 +122,7 @@ internal sealed class DirectDecoder
         var w = _weights[name];
         var y = new double[w.Length / x.Length];
         for (var i = 0; i < y.Length; i++)
-            for (var j = 0; j < x.Length; j++)
-                y[i] += w[i * x.Length + j] * x[j];
+            y[i] = TensorPrimitives.Dot<double>(w.AsSpan(i * x.Length, x.Length), x);
         return y;
     }
 
@@ -146,18 +146,14 @@ internal sealed class DirectDecoder
             int at = h * _headDim, shared = h / (_heads / _keyValueHeads) * _headDim;
             var scores = new double[keys.Count];
             for (var s = 0; s < scores.Length; s++)
-            {
-                for (var i = 0; i < _headDim; i++)
-                    scores[s] += q[at + i] * keys[s][shared + i];
-                scores[s] /= Math.Sqrt(_headDim);
-            }
+                scores[s] = TensorPrimitives.Dot<double>(q.AsSpan(at, _headDim), keys[s].AsSpan(shared, _headDim)) / Math.Sqrt(_headDim);
             var most = scores.Max();
             var total = 0.0;
             for (var s = 0; s < scores.Length; s++)
                 total += scores[s] = Math.Exp(scores[s] - most);
+            var head = result.AsSpan(at, _headDim);
             for (var s = 0; s < scores.Length; s++)
-                for (var i = 0; i < _headDim; i++)
-                    result[at + i] += scores[s] / total * values[s][shared + i];
+                TensorPrimitives.MultiplyAdd(values[s].AsSpan(shared, _headDim), scores[s] / total, head, head);
         }
         return result;
     }

@@ -12,5 +12,8 @@ internal static class TestEnvironment
         Environment.SetEnvironmentVariable("HF_HUB_CACHE", Path.Combine(AppContext.BaseDirectory, "no-hub-cache"));
         Environment.SetEnvironmentVariable("XDG_STATE_HOME", Path.Combine(AppContext.BaseDirectory, "state"));
         Environment.SetEnvironmentVariable("SELFJUDGE_CLUSTER", null);
+        // The programs live for seconds, and would spend a quarter of that on recompiling every method that is called 30 times.
+        Environment.SetEnvironmentVariable("DOTNET_TC_CallCountThreshold", "0x1000");
+        Environment.SetEnvironmentVariable("DOTNET_TieredPGO", "0");
     }
 }
