@@ -37,9 +37,12 @@ public sealed class RootsFilterTests
                 found.Add(name);
             foreach (var inner in type.GetGenericArguments())
                 Look(inner, name);
-            if (type.Assembly.GetName().Name!.StartsWith("SelfJudge.", StringComparison.Ordinal) && seen.Add(type))
-                foreach (var property in type.GetProperties())
-                    Look(property.PropertyType, $"{type.Name}.{property.Name}");
+            if (!type.Assembly.GetName().Name!.StartsWith("SelfJudge.", StringComparison.Ordinal) || !seen.Add(type))
+                return;
+            foreach (var property in type.GetProperties())
+                Look(property.PropertyType, $"{type.Name}.{property.Name}");
+            foreach (var derived in type.Assembly.GetTypes().Where(type.IsAssignableFrom))
+                Look(derived, name);
         }
     }
 }
