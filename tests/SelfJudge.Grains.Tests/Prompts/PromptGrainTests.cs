@@ -181,7 +181,7 @@ public sealed partial class PromptGrainTests
         foreach (var batch in cluster.Streamed.Items)
             Assert.Contains(batch.Triplets[0].Chosen.Seed, Enumerable.Range(0, 4).Select(i => Seeds.Derive((ulong)batch.Step, i)));
         await Prompt(cluster).Acknowledge(1, TestRuns.Epoch);
-        since = cluster.Streamed.Items.Count;
+        since = cluster.Calls.Sends("p"); // the stream may be many batches behind
         await cluster.Streamed.Until(b => b.Skip(since).Count(s => s.Step == 2) >= 3);
         Assert.True(cluster.Streamed.Items.Skip(since).Count(s => s.Step == 1) <= 1); // one may have been on its way
         await Prompt(cluster).Acknowledge(2, TestRuns.Epoch);
