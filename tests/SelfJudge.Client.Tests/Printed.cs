@@ -1,3 +1,4 @@
+using SelfJudge.Tests.Shared;
 using Spectre.Console;
 
 namespace SelfJudge.Client.Tests;
@@ -10,6 +11,7 @@ internal sealed class Printed : IDisposable
 
     public Printed()
     {
+        Alone.Check();
         Console.SetOut(_output);
         Console.SetError(_errors);
         AnsiConsole.Console = AnsiConsole.Create(new AnsiConsoleSettings
@@ -35,12 +37,5 @@ internal sealed class Printed : IDisposable
         Console.SetOut(_before.Out);
         Console.SetError(_before.Error);
         AnsiConsole.Console = _before.Ansi;
-    }
-
-    /// <summary>Of the tests that print: there is one console.</summary>
-    [CollectionDefinition(Name, DisableParallelization = true)]
-    public sealed class OneConsole
-    {
-        public const string Name = "console";
     }
 }

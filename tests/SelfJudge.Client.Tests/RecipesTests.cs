@@ -6,7 +6,7 @@ using SelfJudge.Tests.Shared;
 
 namespace SelfJudge.Client.Tests;
 
-[Collection(Printed.OneConsole.Name)]
+[Collection(nameof(Alone))]
 public sealed class RecipesTests : IDisposable
 {
     private readonly TemporaryFolder _folder = new();

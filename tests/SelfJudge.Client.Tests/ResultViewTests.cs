@@ -6,10 +6,11 @@ using SelfJudge.Preferences.Evaluation;
 using SelfJudge.Preferences.Judging;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Preferences.Statistics;
+using SelfJudge.Tests.Shared;
 
 namespace SelfJudge.Client.Tests;
 
-[Collection(Printed.OneConsole.Name)]
+[Collection(nameof(Alone))]
 public sealed class ResultViewTests : IDisposable
 {
     private readonly Printed _printed = new();

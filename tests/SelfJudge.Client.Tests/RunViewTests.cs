@@ -1,11 +1,12 @@
 using SelfJudge.Abstractions;
 using SelfJudge.Client.Train;
 using SelfJudge.Preferences.Evaluation;
+using SelfJudge.Tests.Shared;
 using Spectre.Console;
 
 namespace SelfJudge.Client.Tests;
 
-[Collection(Printed.OneConsole.Name)]
+[Collection(nameof(Alone))]
 public sealed class RunViewTests
 {
     [Theory]

@@ -9,7 +9,7 @@ using SelfJudge.World;
 namespace SelfJudge.Client.Tests;
 
 /// <summary>A model that knows the words of one built-in world alone.</summary>
-[Collection(Printed.OneConsole.Name)]
+[Collection(nameof(Alone))]
 public sealed class WorldModelTests : IDisposable
 {
     private readonly TemporaryFolder _folder = new();

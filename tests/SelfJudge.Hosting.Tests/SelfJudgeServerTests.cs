@@ -129,6 +129,3 @@ public sealed partial class SelfJudgeServerTests : IAsyncLifetime
         [.. (await _http.GetStringAsync("metrics")).Split('\n')
             .Where(l => l.StartsWith(name + "{", StringComparison.Ordinal) && l.Contains("run=\"measured\"", StringComparison.Ordinal))];
 }
-
-[CollectionDefinition(nameof(Alone), DisableParallelization = true)]
-public sealed class Alone;

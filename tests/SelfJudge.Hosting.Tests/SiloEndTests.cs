@@ -11,6 +11,7 @@ using SelfJudge.Preferences.Recipes;
 using SelfJudge.Preferences.Sampling;
 using SelfJudge.Preferences.Templates;
 using SelfJudge.SystemTests.Processes;
+using SelfJudge.Tests.Shared;
 
 namespace SelfJudge.Hosting.Tests;
 

@@ -5,7 +5,7 @@ using SelfJudge.Tests.Shared;
 
 namespace SelfJudge.Client.Tests.Train;
 
-[Collection(Printed.OneConsole.Name)]
+[Collection(nameof(Alone))]
 public sealed class RunExecutorTests : IDisposable
 {
     private readonly TemporaryFolder _folder = new();

@@ -1,9 +1,10 @@
 using System.Runtime.InteropServices;
 using SelfJudge.Modeling.Native;
+using SelfJudge.Tests.Shared;
 
 namespace SelfJudge.Modeling.Tests.Native;
 
-[Collection(nameof(Alone))]
+[Collection(nameof(Alone))] // other tests give back freed memory when they unload a model
 public sealed unsafe class NativeHeapTests
 {
     private const int Blocks = 32, BlockBytes = 16 << 20;
@@ -40,8 +41,4 @@ public sealed unsafe class NativeHeapTests
 
     [DllImport("libc", EntryPoint = "mincore")]
     private static extern int InCore(nint start, nuint bytes, [Out] byte[] pages);
-
-    /// <summary>What other tests unload gives back what this one has freed.</summary>
-    [CollectionDefinition(nameof(Alone), DisableParallelization = true)]
-    public sealed class Alone;
 }

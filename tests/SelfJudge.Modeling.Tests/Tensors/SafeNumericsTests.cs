@@ -17,7 +17,7 @@ namespace SelfJudge.Modeling.Tests.Tensors;
 
 /// <summary>TorchSharp's temporaries can be finalised during the native call that uses them. These tests would abort the process if ours
 /// could.</summary>
-[Collection(nameof(Alone))]
+[Collection(nameof(Alone))] // counts the live tensors of the whole process
 public sealed class SafeNumericsTests
 {
     private static readonly DecoderConfig Config = WorldDecoder.Config();
@@ -111,7 +111,3 @@ public sealed class SafeNumericsTests
         return Run;
     }
 }
-
-/// <summary>Counts live tensors of the whole process, so nothing else may run meanwhile.</summary>
-[CollectionDefinition(nameof(Alone), DisableParallelization = true)]
-public sealed class Alone;

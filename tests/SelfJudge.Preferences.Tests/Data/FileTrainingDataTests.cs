@@ -7,7 +7,7 @@ using SelfJudge.Tests.Shared;
 
 namespace SelfJudge.Preferences.Tests.Data;
 
-[Collection(nameof(Alone))]
+[Collection(nameof(Alone))] // measures the process's memory and changes its environment
 public sealed class FileTrainingDataTests : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory().FullName;
@@ -164,7 +164,3 @@ public sealed class FileTrainingDataTests : IDisposable
         Assert.Equal((Prompt(row), Answer(row, "good"), Answer(row, "bad"), null),
             (pair.Prompt.Single().Content, pair.Chosen, pair.Rejected, pair.Principle));
 }
-
-/// <summary>Measures the memory of the whole process and changes its environment, so nothing else may run meanwhile.</summary>
-[CollectionDefinition(nameof(Alone), DisableParallelization = true)]
-public sealed class Alone;
