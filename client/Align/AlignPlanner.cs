@@ -81,17 +81,10 @@ internal sealed class AlignPlanner(TrainingData data, DeviceChoice device, IRead
         (recipe, speeds) = WithJsft(recipe, speeds, time);
         speeds = await WithGraders(recipe, speeds, cancellation);
         var budget = new TimeBudget(speeds, data.HeldOutPairs.Count, data.HeldOutPrompts.Count, IsSet) { Pairs = data.Pairs.Count };
-        recipe = budget.Fit(recipe, time - spent.Elapsed);
+        recipe = budget.Fit(recipe, time, spent.Elapsed);
         Notes.Say($"plan for {Duration.Text(time.TotalSeconds)}:");
-        if (recipe.ProbeReader is not null)
-            Notes.Say($"  probe: {budget.PairsOfProbe(recipe):N0} pairs, {Duration.Text(budget.PreparingSeconds(recipe))}");
-        foreach (var stage in recipe.Stages.Where(stage => stage.Kl != 0))
-        {
-            var items = (long)stage.Steps * Math.Max(stage.Prompts, Math.Max(stage.PolicyExamples, stage.JudgePairs));
-            Notes.Say($"  {stage.Name}: {stage.Steps:N0} steps on {items:N0} {(stage.Spec.IsRollout ? "prompts" : "pairs")}, "
-                + Duration.Text(stage.Steps * speeds.Steps[stage.Name]));
-        }
-        Notes.Say($"  checks of the judge and evaluation: {Duration.Text(budget.MeasuringSeconds(recipe))}");
+        foreach (var part in budget.Parts(recipe))
+            Notes.Say(part);
         return recipe;
     }
 

@@ -23,30 +23,43 @@ internal sealed class TimeBudget(RunSpeeds speeds, int heldOutPairs, int heldOut
     // Below these, a check or a win rate says nothing.
     private const int FewestGatePairs = 100, FewestPairs = 30, FewestPrompts = 20, FewestSteps = 2;
 
-    // A run may take this share of its time.
-    private const double Longest = 1.25;
+    // A run may take this share of its time. An advised time leaves room for the next measurement to come out slower.
+    private const double Longest = 1.25, Advised = 1.05;
 
     /// <summary>The training pairs of the data.</summary>
     public int Pairs { get; init; }
 
+    /// <param name="spent">The part of the time that planning has taken.</param>
     /// <exception cref="UserError">Even the smallest run takes longer.</exception>
-    public Recipe Fit(Recipe recipe, TimeSpan time)
+    public Recipe Fit(Recipe recipe, TimeSpan time, TimeSpan spent = default)
     {
-        var seconds = Math.Max(0, time.TotalSeconds);
-        recipe = WithMeasurements(recipe, seconds);
-        recipe = recipe with
-        {
-            Stages = [.. recipe.Stages.Select((s, i) => IsOpen(s, i) ? s with { Steps = Steps(recipe, s, seconds) } : s)],
-        };
+        var seconds = Math.Max(0, (time - spent).TotalSeconds);
+        var sized = Sized(recipe, seconds);
+        if (Seconds(sized) <= Longest * seconds)
+            return sized;
+        // Some parts grow with the time, so the duration of the smallest run may itself be refused.
+        var smallest = Sized(recipe, 0);
+        var enough = Seconds(smallest);
+        while (Seconds(Sized(recipe, enough)) > Advised * enough)
+            enough *= Advised;
+        throw new UserError(string.Join('\n', [
+            $"--time: the smallest run takes about {Duration.Text(Seconds(smallest))} here, after planning:", .. Parts(smallest),
+            $"give --time {Math.Ceiling(enough / 60 + spent.TotalMinutes)}m, or take {(recipe.HasGraders() ? "a faster grader, " : "")}"
+            + "shorter texts, a smaller model or a GPU"]));
+    }
+
+    /// <summary>A line for each part of a run, with its size and time.</summary>
+    public IEnumerable<string> Parts(Recipe recipe)
+    {
         if (recipe.ProbeReader is not null)
-            recipe = WithProbe(recipe, seconds);
-        var sampling = recipe.Stages.Where((s, i) => s.Spec.IsRollout && IsOpen(s, i)).ToList();
-        var left = Math.Max(0, seconds - Seconds(recipe)) / Math.Max(1, sampling.Count);
-        StageRecipe Longer(StageRecipe stage) => stage with { Steps = stage.Steps + Count(left, speeds.Steps[stage.Name]) };
-        recipe = recipe with { Stages = [.. recipe.Stages.Select(s => sampling.Contains(s) ? Longer(s) : s)] };
-        return Seconds(recipe) <= Longest * seconds ? recipe : throw new UserError(
-            $"--time: with this model, data and settings the smallest run takes about {Duration.Text(Seconds(recipe))} here, after "
-            + $"planning; give it more time, or take {(recipe.HasGraders() ? "a faster grader, " : "")}a smaller model or a GPU");
+            yield return $"  probe: {PairsOfProbe(recipe):N0} pairs, {Duration.Text(PreparingSeconds(recipe))}";
+        foreach (var stage in recipe.Stages.Where(stage => stage.Kl != 0))
+        {
+            var items = (long)stage.Steps * Math.Max(stage.Prompts, Math.Max(stage.PolicyExamples, stage.JudgePairs));
+            yield return $"  {stage.Name}: {stage.Steps:N0} steps on {items:N0} {(stage.Spec.IsRollout ? "prompts" : "pairs")}, "
+                + Duration.Text(stage.Steps * speeds.Steps[stage.Name]);
+        }
+        yield return $"  checks of the judge and evaluation: {Duration.Text(MeasuringSeconds(recipe))}";
     }
 
     /// <summary>The time that a run of the recipe is expected to take.</summary>
@@ -70,6 +83,21 @@ internal sealed class TimeBudget(RunSpeeds speeds, int heldOutPairs, int heldOut
         var scored = recipe.Stages.Where(s => s.Spec.LearnsPreferences).Sum(s => 3 * s.Prompts);
         var prompts = recipe.Evaluation is null ? 0 : Math.Min(recipe.EvaluatedPrompts ?? int.MaxValue, heldOutPrompts);
         return (measured + gated + scored) * speeds.JudgedPair + prompts * PromptSeconds(recipe);
+    }
+
+    private Recipe Sized(Recipe recipe, double seconds)
+    {
+        recipe = WithMeasurements(recipe, seconds);
+        recipe = recipe with
+        {
+            Stages = [.. recipe.Stages.Select((s, i) => IsOpen(s, i) ? s with { Steps = Steps(recipe, s, seconds) } : s)],
+        };
+        if (recipe.ProbeReader is not null)
+            recipe = WithProbe(recipe, seconds);
+        var sampling = recipe.Stages.Where((s, i) => s.Spec.IsRollout && IsOpen(s, i)).ToList();
+        var left = Math.Max(0, seconds - Seconds(recipe)) / Math.Max(1, sampling.Count);
+        StageRecipe Longer(StageRecipe stage) => stage with { Steps = stage.Steps + Count(left, speeds.Steps[stage.Name]) };
+        return recipe with { Stages = [.. recipe.Stages.Select(s => sampling.Contains(s) ? Longer(s) : s)] };
     }
 
     private Recipe WithMeasurements(Recipe recipe, double seconds)

@@ -153,7 +153,7 @@ internal static class RecipeChecks
             yield return (spec.Head == MethodHead.None || start.Spec.Head == MethodHead.Reward, "from",
                 $"{method} adds a scalar head, which the adapter of stage {start.Name} does not have: start from a stage of whole weights");
         }
-        yield return (stage.Steps == 0 || stage.Epochs == 0, "epochs", "give steps or epochs, not both");
+        yield return (stage.Steps == 0 || stage.Epochs == 0, "epochs", "give steps or epochs, not both: set the other to 0");
         yield return (stage.Steps > 0 || stage.Steps == 0 && stage.Epochs > 0, "steps", "must be 1 or more, or give epochs");
         yield return (stage.Epochs == 0 || !isOnPrompts || recipe.Data.WorldPairs == 0, "epochs",
             "the built-in world's prompts are unlimited: give steps");

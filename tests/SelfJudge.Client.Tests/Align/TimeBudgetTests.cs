@@ -1,3 +1,4 @@
+using System.Globalization;
 using SelfJudge.Answering;
 using SelfJudge.Client.Align;
 using SelfJudge.Client.Recipes;
@@ -40,6 +41,20 @@ public sealed class TimeBudgetTests
     [Fact]
     public void A_time_that_is_too_short_is_refused_with_the_least() => Assert.Contains("the smallest run takes about 6 min",
         Assert.Throws<UserError>(() => Budget().Fit(Recipe, TimeSpan.FromMinutes(1))).Message, StringComparison.Ordinal);
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("evaluation.prompts")]
+    public void A_refusal_lists_the_parts_and_advises_a_time_that_is_enough(string set)
+    {
+        var budget = Budget(set);
+        var planning = TimeSpan.FromMinutes(3);
+        var lines = Assert.Throws<UserError>(() => budget.Fit(Recipe, TimeSpan.FromMinutes(4), planning)).Message.Split('\n');
+        Assert.Equal(["JSFT", "DPO", "Self-Judge", "checks of the judge and evaluation"], lines[1..^1].Select(l => l.Split(':')[0].Trim()));
+
+        var advised = TimeSpan.FromMinutes(int.Parse(lines[^1].Split(' ')[2].TrimEnd('m', ','), CultureInfo.InvariantCulture));
+        Assert.InRange(budget.Seconds(budget.Fit(Recipe, advised, planning)) / (advised - planning).TotalSeconds, 0.9, 1.1);
+    }
 
     [Theory]
     [InlineData("1h", 3600.0)]

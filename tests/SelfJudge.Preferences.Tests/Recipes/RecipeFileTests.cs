@@ -108,7 +108,7 @@ public sealed class RecipeFileTests
         "r.yaml:9: unknown key 'stages[0].lerning_rate'; known here are name, method,")]
     [InlineData("name: small", "nmae: small", "r.yaml:1: unknown key 'nmae'")]
     [InlineData("r: 4, alpha", "rank: 4, alpha", "r.yaml:16: unknown key 'stages[1].adapter.rank'; known here are r, alpha, targets")]
-    [InlineData("steps: 10", "steps: 10\n    epochs: 1", "r.yaml:7: stages[0].epochs: give steps or epochs, not both")]
+    [InlineData("steps: 10", "steps: 10\n    epochs: 1", "r.yaml:7: stages[0].epochs: give steps or epochs, not both: set the other to 0")]
     [InlineData("steps: 10", "epochs: -1", "r.yaml:6: stages[0].epochs: must be a number from 0 to 1000000, not '-1'")]
     [InlineData("steps: 10", "epochs: 0", "stages[0].steps: must be 1 or more, or give epochs")]
     [InlineData("steps: 5", "epochs: 3", "stages[1].epochs: the built-in world's prompts are unlimited: give steps")]
