@@ -11,9 +11,10 @@ internal sealed record GrainCall(string Method, DateTimeOffset Began, double Sec
 /// <summary>An activation as pages show it.</summary>
 /// <param name="Running">The number of calls that it has not answered yet.</param>
 /// <param name="Calls">The oldest of those, and then the latest that have ended.</param>
+/// <param name="Slowest">The answered call that took longest since the activation began.</param>
 [GenerateSerializer, Immutable, Alias("sj.GrainView")]
 internal sealed record GrainView(string Kind, string Key, string Silo, DateTimeOffset Activated, bool IsActive, int Running,
-    GrainCall[] Calls)
+    GrainCall[] Calls, GrainCall? Slowest = null)
 {
     /// <summary>For how many seconds its oldest unanswered call has waited.</summary>
     public double Waited => Running > 0 ? Calls[0].Seconds : 0;
@@ -28,7 +29,7 @@ internal sealed record GrainView(string Kind, string Key, string Silo, DateTimeO
 [GenerateSerializer, Immutable, Alias("sj.GrainQuery")]
 internal sealed record GrainQuery(string Kind = "", string Silo = "", string Job = "", string Key = "", CallOutcome? Outcome = null);
 
-/// <summary>The grains that have waited longest.</summary>
+/// <summary>The grains that have waited longest, then idle ones by their slowest call, then the latest that have ended.</summary>
 /// <param name="Count">Of all that fit the query.</param>
 /// <param name="Log">The silo's last lines, if one silo was asked.</param>
 [GenerateSerializer, Immutable, Alias("sj.GrainList")]
@@ -37,7 +38,8 @@ internal sealed record GrainList(GrainView[] Grains, int Count, string[] Log)
     private const int Longest = 200;
 
     public static GrainList Of(IEnumerable<GrainView> grains, int count, string[] log) =>
-        new([.. grains.OrderByDescending(grain => (grain.Waited, grain.IsActive, grain.Activated)).Take(Longest)], count, log);
+        new([.. grains.OrderByDescending(g => (g.Waited, g.IsActive, g.IsActive ? g.Slowest?.Seconds : 0, g.Activated)).Take(Longest)],
+            count, log);
 }
 
 /// <summary>Records the running and the latest calls of one activation.</summary>
@@ -48,6 +50,7 @@ internal sealed class Activation(string kind, GrainId id, CallMeter meter, TimeP
     private readonly DateTimeOffset _activated = time.GetUtcNow();
     private readonly LinkedList<GrainCall> _running = [];
     private readonly Queue<GrainCall> _ended = [];
+    private GrainCall? _slowest;
 
     public bool IsActive { get; set; } = true;
 
@@ -68,6 +71,8 @@ internal sealed class Activation(string kind, GrainId id, CallMeter meter, TimeP
             if (_ended.Count == CallsKept)
                 _ended.Dequeue();
             _ended.Enqueue(call);
+            if (outcome == CallOutcome.Answered && call.Seconds >= (_slowest?.Seconds ?? 0))
+                _slowest = call;
         }
 
         return call;
@@ -77,7 +82,7 @@ internal sealed class Activation(string kind, GrainId id, CallMeter meter, TimeP
     {
         lock (_running)
             return new GrainView(kind, $"{id.Key}", "", _activated, IsActive, _running.Count,
-                [.. _running.Take(CallsKept).Select(Timed), .. _ended.Reverse()]);
+                [.. _running.Take(CallsKept).Select(Timed), .. _ended.Reverse()], _slowest);
     }
 
     private GrainCall Timed(GrainCall call) => call with { Seconds = Math.Max(0, (time.GetUtcNow() - call.Began).TotalSeconds) };
