@@ -91,6 +91,8 @@ internal sealed class BatchCommands(ClusterAddress cluster, string id)
         };
         await (path is null ? Console.Error : Console.Out)
             .WriteLineAsync($"{batch.Done} of {batch.Total} results are {(path is null ? "done" : $"in {path}")}{rest}");
+        if (!batch.IsActive && batch.Summary is not null)
+            Notes.Say(batch.Summary);
         Warn(batch);
         CheckHasNotFailed(batch);
         return batch.Done < batch.Total ? RunExecutor.Cancelled : RunExecutor.Succeeded;

@@ -70,7 +70,9 @@ public sealed class LocalClusterTests : IAsyncDisposable
         var reached = SmallRun.NewestCheckpoint(run);
         await Until(() => Task.FromResult(SmallRun.NewestCheckpoint(run) > reached));
         await watcher.Line($"batch {batch} is completed");
-        await Succeed("results", batch, "--out", "fetched.jsonl");
+        var fetched = await _folder.Client("results", batch, "--out", "fetched.jsonl");
+        Assert.Equal(0, fetched.ExitCode);
+        Assert.Contains("mean length: ", fetched.Errors, StringComparison.Ordinal);
         await Succeed([.. submit, "--out", "direct.jsonl"]);
         Assert.Equal(File.ReadAllLines(_folder["direct.jsonl"]), File.ReadAllLines(_folder["fetched.jsonl"]));
         Assert.Contains("prompts.jsonl:1: no result of batch", (await _folder.Client("results", batch, "--out", prompts)).Errors);

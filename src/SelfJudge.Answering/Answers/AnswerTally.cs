@@ -1,3 +1,4 @@
+using SelfJudge.Preferences.Sampling;
 using SelfJudge.Preferences.Statistics;
 using SelfJudge.Preferences.Templates;
 using SelfJudge.Runs.Reporting;
@@ -18,6 +19,9 @@ internal sealed class AnswerTally
 
     /// <summary>Winners that never left their thoughts.</summary>
     public int Unfinished { get; set; }
+
+    /// <summary>Winners that reached the limit of tokens.</summary>
+    public int CutOff { get; set; }
 
     public double WinnerTokens { get; set; }
 
@@ -49,6 +53,7 @@ internal sealed class AnswerTally
     {
         Prompts++;
         Unfinished += result.Response == "" ? 1 : 0;
+        CutOff += result.Completions[result.Winner].Finish == FinishReason.Length ? 1 : 0;
         WinnerTokens += result.Completions[result.Winner].Tokens;
         MeanTokens += result.Completions.Average(c => c.Tokens);
         if (result.Completions[result.Winner].Score is { } score)
@@ -92,6 +97,8 @@ internal sealed class AnswerTally
         yield return $"mean length: {WinnerTokens / Prompts:0.0} tokens of winners, {MeanTokens / Prompts:0.0} of all completions";
         if (ThoughtMarks.Unfinished(Unfinished, Prompts) is { } unfinished)
             yield return unfinished;
+        if (CutOff > Unfinished)
+            yield return $"cut off: {CutOff} of {Prompts} answers; 'submit --max-new-tokens' allows longer ones";
         if (Scored > 0)
             yield return $"mean score: {WinnerScores / Scored:0.000} of winners, {MeanScores / Scored:0.000} of all completions, on "
                 + Amounts.Count(Scored, "prompt");

@@ -79,6 +79,18 @@ public sealed class AnswerFileTests : IDisposable
         Assert.Contains(warning ?? "", tally.Warning() ?? "", StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void The_summary_counts_the_winners_that_were_cut_off()
+    {
+        var tally = new AnswerTally();
+        var result = Result("a") with { Completions = [new("a", 1, FinishReason.Stop, 1, 0), new("b", 2, FinishReason.Length, 9, 0)] };
+        tally.Add(result);
+        Assert.DoesNotContain(tally.Lines(), line => line.StartsWith("cut off", StringComparison.Ordinal));
+
+        tally.Add(result with { Winner = 1 });
+        Assert.Contains(tally.Lines(), line => line.StartsWith("cut off: 1 of 2 answers", StringComparison.Ordinal));
+    }
+
     private static PromptResult Result(string answer, params MatchResult[] matches) =>
         new(0, Job, [], answer, 0, [new CompletionResult(answer, 1, FinishReason.Stop, 1, 0)], [0], matches);
 }
