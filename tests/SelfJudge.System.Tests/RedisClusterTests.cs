@@ -51,7 +51,7 @@ public sealed class RedisClusterTests(UninterruptedRun uninterrupted) : IDisposa
         WhileTwoHostsTrain(async (_, second) =>
         {
             // Its other threads go on, and the silo still answers whoever asks whether it is there.
-            await HeldThread.Hold(second.Process, "model host host");
+            await HeldThread.Hold(second, "model host host");
             var ended = await second.Process.End();
             Assert.Equal((1, "the device of model host host-2 hangs: this silo ends, and others do its work\n"),
                 (ended.ExitCode, ended.Errors));
@@ -100,8 +100,8 @@ public sealed class RedisClusterTests(UninterruptedRun uninterrupted) : IDisposa
             Silo.Start(_folder, [.. redis.Cluster("ours"), "--model-host", name, "--simulated-speed", "400"]);
         await using var first = await Host("host-1");
         await using var second = await Host("host-2");
-        // A silo's first answer about its metrics can take longer than the rest of the run.
-        await Task.WhenAll(first.SampledTokens(), second.SampledTokens());
+        // A silo's first answer about its metrics or health can take longer than the rest of the run.
+        await Task.WhenAll(first.SampledTokens(), second.SampledTokens(), second.Health());
         await using var client = Train(redis);
         await client.Until(() => SmallRun.NewestCheckpoint(Run) > SmallRun.JsftSteps + 1, "a checkpoint of self-training");
         await strike(first, second);
