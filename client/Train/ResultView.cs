@@ -52,7 +52,7 @@ internal static class ResultView
         }
         foreach (var check in result.JudgeChecks)
             Console.WriteLine($"{check.Stage}'s judge is {check.Judge}: accuracy {check.Accuracy:0.000} "
-                + $"({check.AccuracyCi95[0]:0.000}–{check.AccuracyCi95[1]:0.000}) on {check.Pairs} held-out pairs before training, swap "
+                + $"({check.AccuracyCi95[0]:0.000}–{check.AccuracyCi95[1]:0.000}) on {check.PairsText} before training, swap "
                 + $"consistency {check.SwapConsistency:0.000}{AccuracyText.Baselines(check.LengthBaseline)}"
                 + $"{(check.Warning is null ? "" : $"; warning: {check.Warning}")}");
         foreach (var value in result.Health.Where(h => !h.IsHealthy))

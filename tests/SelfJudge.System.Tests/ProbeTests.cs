@@ -29,6 +29,12 @@ public sealed class ProbeTests : IDisposable
         Assert.Contains("The result is the Self-Judge model", printed);
         var check = SmallRun.Result(_folder["run"])["judge_checks"]![0]!;
         Assert.Equal(("the probe", 60, 1.0), ((string)check["judge"]!, (int)check["pairs"]!, (double)check["accuracy"]!));
+        Assert.Equal(54, (int)check["training_pairs"]!);
+        foreach (var text in new[] { printed.ReplaceLineEndings(" "), File.ReadAllText(_folder["run/report.html"]) })
+        {
+            Assert.Contains("6 held-out and 54 cross-validated training pairs", text);
+            Assert.DoesNotContain("60 held-out", text);
+        }
         Assert.Contains("Score against KL", File.ReadAllText(_folder["run/report.html"]));
         var verdict = await Succeed(Judge("run"));
         Assert.EndsWith("verdict: a\n", verdict);

@@ -143,6 +143,10 @@ public sealed record JudgeCheckResult
     public required string Stage { get; init; }
     public required string Judge { get; init; }
     public required int Pairs { get; init; }
+
+    /// <inheritdoc cref="JudgeCheck.TrainingPairs"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public int TrainingPairs { get; init; }
     public required double Seconds { get; init; }
     public required double Accuracy { get; init; }
 
@@ -160,6 +164,8 @@ public sealed record JudgeCheckResult
 
     /// <summary>What is wrong with it; null where nothing is.</summary>
     public required string? Warning { get; init; }
+
+    internal string PairsText => JudgeCheck.DescribePairs(Pairs, TrainingPairs);
 }
 
 /// <summary>The model that a run with a control leaves as its result.</summary>

@@ -8,10 +8,13 @@ namespace SelfJudge.Preferences.Judging;
 /// <param name="Seconds">What it cost.</param>
 public sealed record JudgeCheck(int Pairs, double Accuracy, double SwapConsistency, double PositionBias, double TieRate, double Seconds)
 {
-    private const string LengthFigure = "length_baseline";
+    private const string LengthFigure = "length_baseline", TrainingFigure = "training_pairs";
 
     /// <summary>The accuracy of choosing the longer response on the same pairs; null if an earlier version made the check.</summary>
     public double? LengthBaseline { get; init; }
+
+    /// <summary>How many of the pairs are not held out: a probe's training pairs, each judged by a fit without it.</summary>
+    public int TrainingPairs { get; init; }
 
     /// <summary>Wilson's interval of the accuracy.</summary>
     public Estimate Interval => Estimate.OfShare(Accuracy, Pairs);
@@ -22,8 +25,8 @@ public sealed record JudgeCheck(int Pairs, double Accuracy, double SwapConsisten
     {
         var problems = new List<string>();
         if (Interval.Low <= 0.5)
-            problems.Add($"its accuracy of {Accuracy:0.000} on {Pairs} held-out pairs (95 % {Interval.Low:0.000}–{Interval.High:0.000}) "
-                + $"cannot be told from chance, which is 0.5");
+            problems.Add($"its accuracy of {Accuracy:0.000} on {DescribePairs(Pairs, TrainingPairs)} "
+                + $"(95 % {Interval.Low:0.000}–{Interval.High:0.000}) cannot be told from chance, which is 0.5");
         if (SwapConsistency < swapConsistency)
             problems.Add($"its swap consistency of {SwapConsistency:0.000} is below {swapConsistency:0.###} (position bias "
                 + $"{PositionBias:+0.000;-0.000;0.000})");
@@ -43,11 +46,19 @@ public sealed record JudgeCheck(int Pairs, double Accuracy, double SwapConsisten
         };
         if (LengthBaseline is { } longer)
             figures[LengthFigure] = longer;
+        if (TrainingPairs > 0)
+            figures[TrainingFigure] = TrainingPairs;
         return figures;
     }
 
     public static JudgeCheck Of(IReadOnlyDictionary<string, double> figures) =>
         new((int)figures["pairs"], figures["accuracy"], figures["swap_consistency"], figures["position_bias"], figures["tie_rate"],
             figures["seconds"])
-        { LengthBaseline = figures.TryGetValue(LengthFigure, out var longer) ? longer : null };
+        {
+            LengthBaseline = figures.TryGetValue(LengthFigure, out var longer) ? longer : null,
+            TrainingPairs = (int)figures.GetValueOrDefault(TrainingFigure),
+        };
+
+    internal static string DescribePairs(int all, int training) =>
+        training == 0 ? $"{all} held-out pairs" : $"{all - training} held-out and {training} cross-validated training pairs";
 }

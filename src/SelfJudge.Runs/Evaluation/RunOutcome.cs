@@ -134,6 +134,7 @@ internal sealed class RunOutcome(Recipe recipe, RunFolder folder, IReadOnlyList<
             Stage = stage,
             Judge = JudgeOf(recipe.Stages.Single(s => s.Name == stage)),
             Pairs = check.Pairs,
+            TrainingPairs = check.TrainingPairs,
             Seconds = check.Seconds,
             Accuracy = check.Accuracy,
             AccuracyCi95 = [check.Interval.Low, check.Interval.High],

@@ -94,7 +94,7 @@ internal sealed class ProbeLearner(ProbeReader reader, Recipe recipe, RunFolder 
         var joined = mayUseLabels && pairs.Count < EnoughPairs ? learned.Pairs : 0;
         return new JudgeCheck(pairs.Count + joined, (correct.Sum() + joined * learned.Accuracy) / (pairs.Count + joined), 1, 0,
             correct.Average(right => right == 0.5 ? 1.0 : 0), reader.Host.Time.GetElapsedTime(started).TotalSeconds)
-        { LengthBaseline = joined > 0 ? null : JudgeMetrics.Context(pairs)[JudgeMetrics.LengthBaseline] };
+        { TrainingPairs = joined, LengthBaseline = joined > 0 ? null : JudgeMetrics.Context(pairs)[JudgeMetrics.LengthBaseline] };
     }
 
     // A person's labels are learned while the relevance head is still being fitted.

@@ -42,7 +42,7 @@ public sealed record Headline(string? Outcome, string? Judge, bool IsJudgeDoubtf
         var byLength = check.LengthBaseline is { } longer
             ? $" The longer response wins {longer * 100:0} % of them, the shorter {(1 - longer) * 100:0} %." : "";
         return check.Warning is { } warning ? $"The judge of {check.Stage} cannot be trusted: {warning}."
-            : $"The judge was right on {check.Accuracy * 100:0} % of {check.Pairs} held-out pairs, which is better than chance "
+            : $"The judge was right on {check.Accuracy * 100:0} % of {check.PairsText}, which is better than chance "
                 + $"(95 %: {check.AccuracyCi95[0] * 100:0}–{check.AccuracyCi95[1] * 100:0}).{byLength}";
     }
 

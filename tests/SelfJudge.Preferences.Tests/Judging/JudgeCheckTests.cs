@@ -20,6 +20,13 @@ public sealed class JudgeCheckTests
         Assert.Equal(problem, new JudgeCheck(pairs, accuracy, consistency, 0.25, 0, 1).FindProblem(0.6));
 
     [Fact]
+    public void A_warning_does_not_call_training_pairs_held_out()
+    {
+        var stored = new JudgeCheck(48, 0.5, 1, 0, 0, 1) { TrainingPairs = 40 }.ToFigures();
+        Assert.Contains("on 8 held-out and 40 cross-validated training pairs (95 %", JudgeCheck.Of(stored).FindProblem(0.6));
+    }
+
+    [Fact]
     public void Its_figures_are_all_of_it()
     {
         var check = new JudgeCheck(200, 0.75, 0.9, -0.125, 0.0625, 1.5);
