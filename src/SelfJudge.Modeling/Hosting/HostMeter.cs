@@ -20,11 +20,19 @@ internal sealed class HostMeter(TimeProvider time)
         lock (_lock)
             (_busySince, _work) = (started, kind);
         batch();
+        CountTime();
+        lock (_lock)
+            (_lastFinished, _busySince, _work) = (_busySince, null, null);
+    }
+
+    /// <summary>Adds the time that the running work has taken so far to the totals.</summary>
+    public void CountTime()
+    {
+        var now = time.GetUtcNow();
         lock (_lock)
         {
-            _lastFinished = time.GetUtcNow();
-            _spent[(int)kind] += _lastFinished.Value - started;
-            (_busySince, _work) = (null, null);
+            _spent[(int)_work!.Value] += now - _busySince!.Value;
+            _busySince = now;
         }
     }
 

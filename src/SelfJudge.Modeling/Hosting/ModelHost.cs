@@ -234,11 +234,16 @@ public sealed class ModelHost : IModelHost, IDisposable
     internal Task<T> RunExclusive<T>(string model, Func<T> body, WorkKind kind = WorkKind.Other, bool onlyReads = false)
     {
         var completion = new TaskCompletionSource<T>(TaskCreationOptions.RunContinuationsAsynchronously);
-        Enqueue(new ExclusiveWork(model, () => completion.TrySetResult(body()), e => completion.TrySetException(e), kind)
-        {
-            OnlyReads = onlyReads
-        });
+        Enqueue(new ExclusiveWork(model, Complete, e => completion.TrySetException(e), kind) { OnlyReads = onlyReads });
         return completion.Task;
+
+        void Complete()
+        {
+            var result = body();
+            // A training step reads the totals as soon as it has its result.
+            Meter.CountTime();
+            completion.TrySetResult(result);
+        }
     }
 
     internal HostedModel Find(string model) => Store.Find(model);

@@ -51,8 +51,10 @@ public sealed class BatchGrainTests : IDisposable
         Assert.Equal("earlier", lines[7]);
         var results = lines.Where((_, i) => i != 7).Select(PromptResult.FromJson).ToList();
         Assert.Equal(Enumerable.Range(0, Prompts).Where(i => i != 7), results.Select(result => result.Index));
-        Assert.Equal(results.Sum(result => result.Completions.Sum(sample => sample.Tokens)),
-            second.Services.GetRequiredService<IModelHost>().Status.Totals.SampledTokens);
+        var host = second.Services.GetRequiredService<IModelHost>();
+        while (host.Status.Work is not null) // a sample can end before its slice is counted
+            await Task.Delay(10, limit.Token);
+        Assert.Equal(results.Sum(result => result.Completions.Sum(sample => sample.Tokens)), host.Status.Totals.SampledTokens);
 
         await second.Grains.GetGrain<IBatchGrain>(_id).Delete();
         Assert.Empty(await second.Grains.AllBatches());

@@ -47,6 +47,7 @@ public sealed class SimulatedDeviceTests
         using var simulated = new ModelHost(new ModelHostOptions { SimulatedSpeed = Speed, BatchWindow = TimeSpan.Zero },
             new TimeOfWaits());
         Assert.Equal(await Sample(real), await Sample(simulated));
+        await simulated.RunExclusive("model", () => 0); // a sample can end before its slice is counted
         var totals = simulated.Status.Totals;
         Assert.True(totals.SampledTokens > 0);
         Assert.Equal(totals.SampledTokens / Speed, totals.SamplingSeconds, 1e-3);
@@ -55,7 +56,7 @@ public sealed class SimulatedDeviceTests
     [Fact]
     public async Task It_trains_in_the_time_that_it_would_take_and_updates_at_once()
     {
-        using var host = new ModelHost(new ModelHostOptions { SimulatedTrainingSpeed = Speed }, new TimeOfWaits());
+        using var host = new ModelHost(new ModelHostOptions { SimulatedTrainingSpeed = Speed }, new TimeOfWaits { IsSlowToRead = true });
         await Load(host);
         await using var training = await host.OpenTrainingAsync(
             new TrainingSpec("policy", "model", "model", new LoraConfig(2, 4, ["q_proj"]), 1, new OptimizerOptions()), default);
@@ -82,11 +83,19 @@ public sealed class SimulatedDeviceTests
     {
         private long _ticks;
 
+        /// <summary>Delays the host's counting, so that a caller sees it if its result comes first.</summary>
+        public bool IsSlowToRead { get; init; }
+
         public override long TimestampFrequency => TimeSpan.TicksPerSecond;
 
         public override long GetTimestamp() => Volatile.Read(ref _ticks);
 
-        public override DateTimeOffset GetUtcNow() => DateTimeOffset.UnixEpoch.AddTicks(GetTimestamp());
+        public override DateTimeOffset GetUtcNow()
+        {
+            if (IsSlowToRead)
+                Thread.Sleep(50);
+            return DateTimeOffset.UnixEpoch.AddTicks(GetTimestamp());
+        }
 
         public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
         {
