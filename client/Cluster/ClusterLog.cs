@@ -46,10 +46,11 @@ internal static partial class ClusterLog
     }
 
     // Our own messages without their category and stack trace. Null for those of libraries.
-    private static string? Brief(string text) => Logged().Match(text) is not { Success: true, Groups: var parts } ? text
+    internal static string? Brief(string text) => Logged().Match(text) is not { Success: true, Groups: var parts } ? text
         : parts["category"].Value.StartsWith(nameof(SelfJudge), StringComparison.Ordinal) ? parts["message"].Value : null;
 
-    [GeneratedRegex(@"\A[a-z]{4}: (?<category>\S+)\[-?[0-9]+\] ?(?<message>.*?)( [\w.]+Exception\b.*)?\z")]
+    // A category that is named after a generic type has spaces and brackets.
+    [GeneratedRegex(@"\A[a-z]{4}: (?<category>.+?)\[-?[0-9]+\] ?(?<message>.*?)( [\w.]+Exception\b.*)?\z")]
     private static partial Regex Logged();
 
     private static string[] ReadOn(string log, Dictionary<string, long> read)
