@@ -1,5 +1,6 @@
 using System.IO.Hashing;
 using System.Text;
+using System.Text.Json.Serialization;
 using SelfJudge.Abstractions;
 using SelfJudge.Modeling.Checkpoints;
 using SelfJudge.Modeling.Tokenizers;
@@ -43,7 +44,8 @@ internal sealed record SubmittedModel(string Name, IReadOnlyList<ModelReference>
     public IReadOnlyList<string> Stop { get; init; } = [];
 
     /// <summary>The probe that judges in the place of its templates; null if there is none.</summary>
-    public Probe? Probe { get; init; }
+    [JsonConverter(typeof(JudgeWeightsJson))]
+    public IJudgeWeights? Probe { get; init; }
 
     /// <summary>The probe's reader, if that is not the model itself without its adapter.</summary>
     public ModelReference? Reader { get; init; }

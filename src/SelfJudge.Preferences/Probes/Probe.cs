@@ -9,10 +9,7 @@ namespace SelfJudge.Preferences.Probes;
 /// <param name="Head">The difference of its scores for two answers is the log-odds that the first is preferred.</param>
 /// <param name="Spread">The standard deviation of its scores among answers to one prompt.</param>
 /// <param name="Accuracy">On the labelled pairs, each judged by a fit that has not seen its prompt.</param>
-internal sealed record PreferenceHead(ProbeHead Head, double Spread, int Pairs, double Accuracy)
-{
-    public Estimate Interval() => Estimate.OfShare(Accuracy, Pairs);
-}
+internal sealed record PreferenceHead(ProbeHead Head, double Spread, int Pairs, double Accuracy);
 
 /// <summary>The part of a probe that needs no labels.</summary>
 /// <param name="Head">It gives answers to other prompts 0 on average. Its unit is the spread among samples of one prompt.</param>
@@ -47,10 +44,8 @@ internal sealed record Probe : IJudgeWeights
     /// <summary>Changes when stored heads would mean something else, for example after another question.</summary>
     public int Format { get; init; } = 1;
 
-    /// <summary>The hash of the reader's weights; null if they were never in a file.</summary>
     public string? Reader { get; init; }
 
-    /// <summary>Where the reader was when the probe was fitted.</summary>
     public string? ReaderPath { get; init; }
 
     public double RelevanceWeight { get; init; } = UsualRelevance;
@@ -79,6 +74,9 @@ internal sealed record Probe : IJudgeWeights
     }
 
     public string ToJson() => JsonSerializer.Serialize(this, Json);
+
+    public (Estimate Accuracy, int Pairs)? Agreement() =>
+        Preference is { } learned ? (Estimate.OfShare(learned.Accuracy, learned.Pairs), learned.Pairs) : null;
 
     public Grade GradeOf(string prompt, string answer, AnswerStates states)
     {

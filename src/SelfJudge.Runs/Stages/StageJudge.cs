@@ -17,14 +17,14 @@ namespace SelfJudge.Runs.Stages;
 /// </summary>
 internal sealed class StageJudge(StageContext context, ChatJudges judges, PhaseMeter phase, JudgeSource source, string runId)
 {
-    private ProbeLearner? _learner;
+    private IJudgeLearner? _learner;
     private Probe? _guard;
 
     /// <summary>Its id in requests.</summary>
     public string Model => source.Id;
 
     /// <summary>How far a judge that learns labels by itself can be trusted; null for any other judge.</summary>
-    public JudgeTrust? Trust => IsProbe ? JudgeTrust.Of(_learner!.Probe) : null;
+    public JudgeTrust? Trust => IsProbe ? JudgeTrust.Of(_learner!.Weights) : null;
 
     public FeedbackKind Kind => Stage.Spec.Feedback switch
     {
@@ -46,7 +46,7 @@ internal sealed class StageJudge(StageContext context, ChatJudges judges, PhaseM
     /// <summary>How the next step's prompts are to ask.</summary>
     public Scoring ScoringAt(StageProgress progress) => new(IsRewardModel ? Scorer.RewardModel : Grades ? Scorer.Grades : Scorer.None)
     {
-        Weights = IsProbe && !progress.IsJudgedByReference ? _learner!.Probe : null,
+        Weights = IsProbe && !progress.IsJudgedByReference ? _learner!.Weights : null,
         Guard = _guard,
         IsByReference = progress.IsJudgedByReference,
         MeasuresKl = Recipe.KlOf(Stage) is not null,
@@ -98,7 +98,7 @@ internal sealed class StageJudge(StageContext context, ChatJudges judges, PhaseM
     {
         var isProbed = _learner is not null && !progress.IsJudgedByReference && !Stage.Spec.TeachesJudging;
         if (isProbed)
-            ProbeFile.Write(folder, _learner!.Probe);
+            ProbeFile.Write(folder, _learner!.Weights);
         if (!isProbed || Recipe.IsTaught(Stage))
             JudgeCard.Write(folder, Recipe.TemplatesOf(Stage));
     }

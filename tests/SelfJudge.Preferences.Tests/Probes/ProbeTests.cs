@@ -56,7 +56,8 @@ public sealed class ProbeTests
 
     [Fact]
     public void Random_labels_rarely_pass_for_better_than_chance() =>
-        Assert.InRange(Enumerable.Range(0, 100).Count(_ => ProbeFit.Of(Features, Pairs(60, strength: 0))!.Interval().Low > 0.5), 0, 15);
+        Assert.InRange(Enumerable.Range(0, 100).Count(_ =>
+            new Probe { Preference = ProbeFit.Of(Features, Pairs(60, strength: 0)) }.Agreement()!.Value.Accuracy.Low > 0.5), 0, 15);
 
     [Fact]
     public void One_pair_is_learned_without_a_claim_and_equal_answers_teach_nothing()
