@@ -10,17 +10,13 @@ internal sealed class ConsoleNotes : IDisposable
     {
         ChatEndpoint.Waiting += Say;
         Notes.Said += Say;
-        Notes.Reported += Report;
     }
 
     public void Dispose()
     {
         ChatEndpoint.Waiting -= Say;
         Notes.Said -= Say;
-        Notes.Reported -= Report;
     }
 
     private static void Say(string note) => Console.Error.WriteLine(note);
-
-    private static void Report(string line) => Console.WriteLine(line);
 }

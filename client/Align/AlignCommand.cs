@@ -108,10 +108,10 @@ internal sealed class AlignCommand
         var shipped = AlignRecipes.Choose(pairs.Length > 0, _feedback.HasGraders(parse) && !_feedback.HasTeacher(parse), settings);
         var path = own ?? ShippedRecipes.PathOf(shipped.Name);
         settings = own is null ? [.. shipped.Settings, .. settings] : settings;
-        // What is printed must be the recipe alone.
-        using var notes = parse.GetValue(_print) ? new OutputToError() : null;
         var feedback = _feedback.Settings(parse, cluster, settings, all => RunRecipe.Read(path, parse.GetValue(_model), files, [], all));
-        var (recipe, data) = RunRecipe.Load(path, parse.GetValue(_model), files, [], [.. feedback, .. settings]);
+        // With --print, the standard output must be the recipe alone.
+        var (recipe, data) = RunRecipe.Load(path, parse.GetValue(_model), files, [], [.. feedback, .. settings],
+            parse.GetValue(_print) ? Console.Error : Console.Out);
         if (data is null || pairs.Length > 0 && data.Pairs.Count == 0 || recipe.Model.Path is null)
             throw new UserError("align needs a model and pairs of a chosen and a rejected answer: 'data inspect' shows what --data holds");
         var planner = new AlignPlanner(data, device, settings) { ChoosesStages = own is null && shipped.Name == "align-probe" };
@@ -129,14 +129,5 @@ internal sealed class AlignCommand
         {
             throw new UserError(e.Message); // a template that this tokenizer or length has no room for
         }
-    }
-
-    private sealed class OutputToError : IDisposable
-    {
-        private readonly TextWriter _output = Console.Out;
-
-        public OutputToError() => Console.SetOut(Console.Error);
-
-        public void Dispose() => Console.SetOut(_output);
     }
 }

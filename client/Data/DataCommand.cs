@@ -128,7 +128,7 @@ internal static class DataCommand
         PromptEncoder? encoder, IDialogueTemplate dialogue, JudgeTemplate judging)
     {
         Console.WriteLine($"rows: {report.Read} read, {report.Kept} kept, {pairs} pairs");
-        DataNotes.PrintSkipped(report);
+        DataNotes.PrintSkipped(report, Console.Out);
         Console.WriteLine($"templates: {dialogue.Name} for dialogues, {judging.Name} for judgments");
         if (lengths is not null)
             Console.WriteLine($"tokens per example: {string.Join(", ", lengths.Quantiles.Select(q => $"{q.Key} {q.Value}"))}; "

@@ -62,7 +62,7 @@ internal static class DataExportCommand
             });
             Console.WriteLine($"{written} pairs in {file}, of {(labels is null ? $"{report.Read} rows" : "the teacher's labels")}"
                 + (answers > 0 ? $"; {answers} answers without a rejected counterpart are left out" : ""));
-            DataNotes.PrintSkipped(report);
+            DataNotes.PrintSkipped(report, Console.Out);
         });
         return command;
     }

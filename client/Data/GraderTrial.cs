@@ -55,7 +55,7 @@ internal sealed class GraderTrial
         }
 
         Console.WriteLine($"rows: {report.Read} read, {report.Kept} kept as prompts");
-        DataNotes.PrintSkipped(report);
+        DataNotes.PrintSkipped(report, Console.Out);
         Array.ForEach(tried, Print);
         Console.WriteLine(graders.Count == 0 ? "they have no pairs; --model and --grader try a reward function on them"
             : $"\nthe scores tell the answers apart in {tried.Count(row => row.Differs)} of {tried.Length} rows; only such rows teach");

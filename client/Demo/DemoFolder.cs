@@ -95,7 +95,7 @@ internal sealed class DemoFolder(string root, DemoPlan plan, DeviceChoice device
     {
         var run = new RunFolder(In(phase));
         if (!File.Exists(run.Recipe))
-            Notes.Report($"\n{phase}");
+            Console.WriteLine($"\n{phase}");
         var recipe = File.Exists(run.Recipe) ? RecipeFile.LoadOfRun(run.Recipe) : newRecipe();
         cancellation.ThrowIfCancellationRequested();
         return File.Exists(run.Result) || await view.Train(recipe, run, cancellation) ? recipe

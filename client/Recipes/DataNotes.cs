@@ -14,23 +14,23 @@ internal static class DataNotes
     private const int PlacesShown = 5;
 
     /// <summary>Which rows were left out, and why.</summary>
-    public static void PrintSkipped(DataReport report)
+    public static void PrintSkipped(DataReport report, TextWriter output)
     {
         foreach (var note in report.Notes)
-            Notes.Report($"  note: {note}");
+            output.WriteLine($"  note: {note}");
         foreach (var (reason, rows) in report.Skipped)
-            Notes.Report($"  skipped {rows.Count}: {reason}: "
+            output.WriteLine($"  skipped {rows.Count}: {reason}: "
                 + $"{string.Join(", ", rows.Places.Take(PlacesShown))}{(rows.Count > PlacesShown ? ", …" : "")}");
         foreach (var problem in report.Problems)
-            Notes.Report($"    {problem}");
+            output.WriteLine($"    {problem}");
         if (report.Malformed > report.Problems.Count)
-            Notes.Report($"    and {report.Malformed - report.Problems.Count} more");
+            output.WriteLine($"    and {report.Malformed - report.Problems.Count} more");
     }
 
     /// <summary>What does not fit: steps larger than the data, and text that is cut.</summary>
     /// <param name="data">Null for the built-in world, whose sentences are short.</param>
     /// <param name="folder">The model's, whose tokenizer measures; null for one of random weights.</param>
-    public static void Print(Recipe recipe, FileTrainingData? data, string? folder)
+    public static void Print(Recipe recipe, FileTrainingData? data, string? folder, TextWriter output)
     {
         if (data is null)
             return;
@@ -52,15 +52,15 @@ internal static class DataNotes
             var lengths = DataFit.Lengths(recipe, data, encoder);
             notes.AddRange(lengths);
             if (lengths.Count == 0)
-                Notes.Report($"lengths: all sampled data fits into {encoder.MaxLength:N0} tokens");
+                output.WriteLine($"lengths: all sampled data fits into {encoder.MaxLength:N0} tokens");
             foreach (var shares in DataFit.LossShares(recipe, data, encoder))
-                Notes.Report($"loss: {shares.Text}");
+                output.WriteLine($"loss: {shares.Text}");
         }
         foreach (var note in notes)
             if (note.IsWarning)
                 Notes.Say($"warning: {note.Text}");
             else
-                Notes.Report($"lengths: {note.Text}");
+                output.WriteLine($"lengths: {note.Text}");
     }
 
     private static void CheckJudgeTemplates(Recipe recipe, FileTrainingData data, PromptEncoder encoder)

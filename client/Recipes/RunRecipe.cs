@@ -19,13 +19,15 @@ internal static class RunRecipe
     /// <param name="model">In place of the recipe's model: a Hugging Face folder, or a run, whose result is meant.</param>
     /// <param name="data">In place of the recipe's data: files or folders of pairs.</param>
     /// <param name="judgeTemplates">In place of the recipe's.</param>
+    /// <param name="output">Gets the summary of the data. The default is the standard output.</param>
     /// <exception cref="UserError">A file or folder that it names is not there, or cannot be started from.</exception>
     /// <exception cref="DataException">A file of prompts or pairs has a row that cannot be read, or lacks what a stage learns
     /// from.</exception>
     /// <exception cref="InvalidDataException">The model folder is not one that can be used.</exception>
     public static (Recipe Recipe, FileTrainingData? Data) Load(string path, string? model, IReadOnlyList<string> data,
-        IReadOnlyList<string> judgeTemplates, IEnumerable<string> settings)
+        IReadOnlyList<string> judgeTemplates, IEnumerable<string> settings, TextWriter? output = null)
     {
+        output ??= Console.Out;
         data = FindData(data);
         foreach (var template in judgeTemplates)
             _ = NamedTemplates.ParseJudgeTemplate(template, "--judge-template");
@@ -41,8 +43,8 @@ internal static class RunRecipe
         var read = recipe.Data.WorldPairs > 0 ? null : new FileTrainingData(recipe.Data, recipe.Seed, recipe.Revision, recipe.HasGraders());
         if (read is not null)
         {
-            Notes.Report($"data: {read.Report.Read} rows read, {read.Report.Kept} kept");
-            DataNotes.PrintSkipped(read.Report);
+            output.WriteLine($"data: {read.Report.Read} rows read, {read.Report.Kept} kept");
+            DataNotes.PrintSkipped(read.Report, output);
             GraderSet.CheckRows(recipe.Judge.Graders.IntersectBy(recipe.TrainingGraders(), grader => grader.Name),
                 Enumerable.Range(0, read.PromptCount ?? 0).Select(n => read.Prompt(n)));
             GraderSet.CheckRows(recipe.Judge.Graders.Where(grader => recipe.Evaluation is not null
@@ -54,7 +56,7 @@ internal static class RunRecipe
             ModelFolder.Check(used, recipe.Model.DialogueTemplate);
             CheckWorld(recipe.Data, used);
         }
-        DataNotes.Print(recipe, read, folder);
+        DataNotes.Print(recipe, read, folder, output);
         WorldRecipes.WarnOfOwnModel(path, recipe);
         return (recipe.Stages.All(s => s.Epochs == 0) ? recipe
             : EpochSteps.Resolve(recipe, read ?? RecipeData.Load(recipe.Data, recipe.Seed)), read);

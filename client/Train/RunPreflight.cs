@@ -21,7 +21,7 @@ internal static partial class RunPreflight
     {
         if (named != "smoke" && !settings.Any(RevisionKey().IsMatch)
             && !RevisionKey().IsMatch(File.ReadAllText(ShippedRecipes.Named(named))))
-            Notes.Report($"revision {Revisions.Second}, as the recipe names none: --set revision={Revisions.First} repeats a result of "
+            Console.WriteLine($"revision {Revisions.Second}, as the recipe names none: --set revision={Revisions.First} repeats a result of "
                 + $"version 0.1.0, revision={Revisions.Latest} takes the newest rules");
     }
 

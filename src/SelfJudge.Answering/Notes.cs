@@ -5,10 +5,5 @@ internal static class Notes
 {
     public static event Action<string>? Said;
 
-    /// <summary>Lines that belong to the results of a command.</summary>
-    public static event Action<string>? Reported;
-
     public static void Say(string note) => Said?.Invoke(note);
-
-    public static void Report(string line) => Reported?.Invoke(line);
 }
