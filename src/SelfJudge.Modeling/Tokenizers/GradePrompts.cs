@@ -38,11 +38,16 @@ public static class GradePrompts
     /// <param name="room">Tokens that are to follow the question.</param>
     public static GradePrompt Of(PromptEncoder encoder, EncodedQuestion question, IReadOnlyList<Turn> turns, string response, int room = 1)
     {
-        var (prompt, answer) = encoder.EncodeAnswered(turns, encoder.Beginning(response), isComplete: false);
-        var following = 1 + question.Ids.Length + room;
-        prompt = encoder.Fit(prompt, answer.Length + following);
-        answer = answer[..Math.Clamp(encoder.MaxLength - prompt.Length - following, 0, answer.Length)];
+        var (prompt, answer) = Cut(encoder, turns, response, following: 1 + question.Ids.Length + room);
         return new GradePrompt([.. prompt, .. answer, encoder.EosToken, .. question.Ids], question.Yes, question.No);
+    }
+
+    /// <summary>The ids of a dialogue and its response, cut as by <see cref="Of"/> to leave room for the tokens that follow.</summary>
+    internal static (int[] Prompt, int[] Answer) Cut(PromptEncoder encoder, IReadOnlyList<Turn> turns, string response, int following)
+    {
+        var (prompt, answer) = encoder.EncodeAnswered(turns, encoder.Beginning(response), isComplete: false);
+        prompt = encoder.Fit(prompt, answer.Length + following);
+        return (prompt, answer[..Math.Clamp(encoder.MaxLength - prompt.Length - following, 0, answer.Length)]);
     }
 
     /// <summary>A response as it was sampled, whose log-probability is wanted too; null if the question does not fit behind it.</summary>

@@ -37,10 +37,8 @@ internal sealed class ProbeReader(IModelHost host, string model)
     /// <param name="isScored">Whether the answer's log-probability is wanted too.</param>
     public StatePrompt Encode(IReadOnlyList<Turn> turns, string text, Feature[] features, bool isScored = false)
     {
-        var (prompt, answer) = Encoder.EncodeAnswered(turns, Encoder.Beginning(text), isComplete: false);
-        var following = 1 + QuestionIds.Length;
-        prompt = Encoder.Fit(prompt, answer.Length + following);
-        return Joined(prompt, answer[..Math.Clamp(Encoder.MaxLength - prompt.Length - following, 0, answer.Length)], features, isScored);
+        var (prompt, answer) = GradePrompts.Cut(Encoder, turns, text, following: 1 + QuestionIds.Length);
+        return Joined(prompt, answer, features, isScored);
     }
 
     /// <summary>An answer as it was sampled, with its log-probability; null if it would have to be cut.</summary>

@@ -67,7 +67,7 @@ internal sealed class StageTraining : IAsyncDisposable
     public StageJudge Judge { get; }
 
     /// <summary>What it does besides steps, or where a step stands that takes long.</summary>
-    public RunPhase? Activity => Phase.Current ?? HostFigures.LongStep(_context, _totals, _host.Time.GetElapsedTime(_stepEnded));
+    public RunPhase? Activity => Phase.Current ?? StepFigures.LongStep(_context, _totals, _host.Time.GetElapsedTime(_stepEnded));
 
     /// <summary>The epoch under which the stage writes its checkpoints.</summary>
     public required long Epoch { get; init; }
@@ -293,12 +293,12 @@ internal sealed class StageTraining : IAsyncDisposable
         var totals = _host.Status.Totals;
         var seconds = _host.Time.GetElapsedTime(_stepEnded).TotalSeconds;
         _stepEnded = _host.Time.GetTimestamp();
-        Add(figures, [.. HostFigures.Of(_totals, totals, seconds), new("policy/version", PolicyVersion), new("step_time", seconds)]);
+        Add(figures, [.. StepFigures.Of(_totals, totals, seconds), new("policy/version", PolicyVersion), new("step_time", seconds)]);
         Progress = Progress with
         {
             Step = Progress.Step + 1,
             Seconds = Progress.Seconds + seconds,
-            Tokens = Progress.Tokens + HostFigures.Tokens(_totals, totals),
+            Tokens = Progress.Tokens + StepFigures.Tokens(_totals, totals),
             Triplets = Progress.Triplets + triplets
         };
         _totals = totals;

@@ -102,8 +102,8 @@ public sealed class FiguresTests
     public void Host_figures_are_differences_and_shares_of_the_time_between()
     {
         HostTotals before = new(100, 5, 50, 10, 1, 1, 1), after = new(300, 9, 90, 30, 3, 2, 1.5);
-        Assert.Equal(200 + 40 + 20, HostFigures.Tokens(before, after));
-        var figures = HostFigures.Of(before, after, 4).ToDictionary();
+        Assert.Equal(200 + 40 + 20, StepFigures.Tokens(before, after));
+        var figures = StepFigures.Of(before, after, 4).ToDictionary();
         Assert.Equal(100, figures["rollout/tokens_per_second"]);
         Assert.Equal((0.5, 0.75, 0.875, 0.125),
             (figures["idle_ratio/sampler"], figures["idle_ratio/judge"], figures["idle_ratio/trainer"], figures["idle_ratio/device"]));

@@ -1,11 +1,19 @@
 using SelfJudge.Abstractions;
 using SelfJudge.Modeling.Hosting;
+using SelfJudge.Modeling.Learning;
 
 namespace SelfJudge.Runs.Stages;
 
-/// <summary>What a model host did between two moments.</summary>
-internal static class HostFigures
+/// <summary>The figures of any step: the optimizer's, and what the model host did meanwhile.</summary>
+internal static class StepFigures
 {
+    public static Dictionary<string, double> Of(StepReport report, double learningRate) => new(report.Metrics)
+    {
+        ["loss"] = report.Loss,
+        ["grad_norm"] = report.GradientNorm,
+        ["learning_rate"] = learningRate,
+    };
+
     /// <summary>Tokens that passed through a model in any role.</summary>
     public static long Tokens(HostTotals before, HostTotals after) =>
         after.SampledTokens - before.SampledTokens + after.JudgedTokens - before.JudgedTokens + after.TrainedTokens - before.TrainedTokens;
