@@ -80,7 +80,7 @@ internal static class RealModel
         {
             await host.RunExclusive(Name, () => true); // which makes the host forget what it has read
             return await Rounds.Seconds(() => HostJudge.Verdicts(host, Name, [.. PairsOf().Zip(Questions, (pair, question) =>
-                new ResponsePair(question, encoder.Tokenizer.Decode(pair.Chosen), encoder.Tokenizer.Decode(pair.Rejected)))],
+                new PairToJudge(question, encoder.Tokenizer.Decode(pair.Chosen), encoder.Tokenizer.Decode(pair.Rejected)))],
                 [template], null, default)) / Pairs;
         }
     }

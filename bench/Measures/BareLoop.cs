@@ -86,7 +86,7 @@ internal sealed class BareLoop(IModelHost host, string start, Recipe recipe, Sta
         async Task<IReadOnlyList<Verdict>> Judge(IReadOnlyList<Pairing> pairs)
         {
             var verdicts = await HostJudge.Verdicts(host, start,
-                [.. pairs.Select(p => new ResponsePair(turns, texts[p.First], texts[p.Second]))], _templates,
+                [.. pairs.Select(p => new PairToJudge(turns, texts[p.First], texts[p.Second]))], _templates,
                 Together($"round {bracket.Round}"), CancellationToken.None);
             return priors is null ? verdicts : [.. verdicts.Zip(pairs, (v, p) => v.With(priors[p.First] - priors[p.Second]))];
         }

@@ -8,7 +8,7 @@ using SelfJudge.Runs.Models;
 namespace SelfJudge.Runs.Judging;
 
 /// <summary>Two responses to one prompt.</summary>
-internal readonly record struct ResponsePair(IReadOnlyList<Turn> Prompt, string First, string Second);
+internal readonly record struct PairToJudge(IReadOnlyList<Turn> Prompt, string First, string Second);
 
 /// <summary>A model on a model host as a judge, in the form of its templates.</summary>
 internal static class HostJudge
@@ -20,7 +20,7 @@ internal static class HostJudge
     /// <summary>
     /// Judges comparisons of any prompts by every template, as one request. Identical responses get the verdict on identical responses.
     /// </summary>
-    public static async Task<IReadOnlyList<Verdict>> Verdicts(IModelHost host, string model, IReadOnlyList<ResponsePair> comparisons,
+    public static async Task<IReadOnlyList<Verdict>> Verdicts(IModelHost host, string model, IReadOnlyList<PairToJudge> comparisons,
         IReadOnlyList<JudgeTemplate> templates, Cohort? cohort, CancellationToken cancellation)
     {
         if (ArePointwise(templates))
@@ -51,7 +51,7 @@ internal static class HostJudge
         public async Task<Judgments> Compare(Candidates candidates, IReadOnlyList<(int First, int Second)> pairs, Cohort? cohort,
             CancellationToken cancellation)
         {
-            var comparisons = pairs.Select(p => new ResponsePair(candidates.Prompt, candidates.Texts[p.First], candidates.Texts[p.Second]));
+            var comparisons = pairs.Select(p => new PairToJudge(candidates.Prompt, candidates.Texts[p.First], candidates.Texts[p.Second]));
             var verdicts = await Verdicts(host, model, [.. comparisons], templates, cohort, cancellation);
             return new Judgments([.. verdicts.Select(verdict => new PairJudgment(verdict))]);
         }

@@ -30,7 +30,7 @@ internal static class JudgeMetrics
     public static async Task<MeasuredJudge> Measure(IModelHost host, string model, IReadOnlyList<PreferenceExample> pairs,
         IReadOnlyList<JudgeTemplate> templates, PhaseMeter phase) =>
         Of(await phase.InBatches(Judging, pairs, batch => HostJudge.Verdicts(host, model,
-            [.. batch.Select(p => new ResponsePair(p.Prompt, p.Chosen, p.Rejected))], templates, null, CancellationToken.None)));
+            [.. batch.Select(p => new PairToJudge(p.Prompt, p.Chosen, p.Rejected))], templates, null, CancellationToken.None)));
 
     /// <summary>Measures an external judge in the same way. An answer that names neither response also counts one half.</summary>
     public static async Task<MeasuredJudge> Measure(IJudge judge, IReadOnlyList<PreferenceExample> pairs) =>

@@ -19,7 +19,7 @@ internal sealed class PointwiseHostJudge(IModelHost host, string model, IReadOnl
             cancellation);
 
     /// <summary>The verdicts on comparisons of any prompts, as one request.</summary>
-    public async Task<IReadOnlyList<Verdict>> Verdicts(IReadOnlyList<ResponsePair> comparisons, Cohort? cohort,
+    public async Task<IReadOnlyList<Verdict>> Verdicts(IReadOnlyList<PairToJudge> comparisons, Cohort? cohort,
         CancellationToken cancellation)
     {
         var grades = await Read([.. comparisons.SelectMany(c => new[] { AsText(c.Prompt, c.First), AsText(c.Prompt, c.Second) })], cohort,

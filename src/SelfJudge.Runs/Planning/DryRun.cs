@@ -86,7 +86,7 @@ internal sealed class DryRun(Recipe recipe, StageRecipe stage, TrainingData data
             await host.RewardsAsync(feedback, sequences, null, cancellation);
         else if (feedback is not null)
             await _rehearsal.Judge(stage, feedback, answers.SelectMany((all, i) => Compared([.. all.Select(encoder.Tokenizer.Decode)])
-                .Select(c => new ResponsePair(prompts[i], c.First, c.Second))));
+                .Select(c => new PairToJudge(prompts[i], c.First, c.Second))));
         if (stage.Prior is { IsUsed: true, Of: PriorModel.Reference })
             await host.LogProbsAsync(initial, sequences, cancellation);
         _judging += host.Time.GetElapsedTime(started).TotalSeconds;

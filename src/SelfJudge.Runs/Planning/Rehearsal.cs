@@ -26,7 +26,7 @@ internal sealed class Rehearsal(Recipe recipe, ModelHost host, CancellationToken
         new(host.EncoderOf(Start).EncodePrompt(turns, recipe.Sampling.MaxNewTokens),
             [.. Enumerable.Range(0, samples).Select(s => Seeds.Derive((ulong)place, s))], recipe.Sampling);
 
-    public Task Judge(StageRecipe stage, string model, IEnumerable<ResponsePair> pairs) =>
+    public Task Judge(StageRecipe stage, string model, IEnumerable<PairToJudge> pairs) =>
         HostJudge.Verdicts(host, model, [.. pairs], [.. recipe.TemplatesOf(stage).Select(JudgeTemplate.ByName)], null, cancellation);
 
     public Task<IPolicyTraining> Open(StageRecipe stage, string from) =>

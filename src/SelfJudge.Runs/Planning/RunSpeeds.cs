@@ -119,7 +119,7 @@ public sealed record RunSpeeds(IReadOnlyDictionary<string, double> Steps, double
         private Task<double> Reading(StageRecipe stage) => SecondsPerToken(async (count, round) =>
         {
             var places = Places(count, round);
-            var comparisons = places.Select(i => new ResponsePair(_pairs[i].Prompt, _pairs[i].Chosen, _pairs[i].Rejected));
+            var comparisons = places.Select(i => new PairToJudge(_pairs[i].Prompt, _pairs[i].Chosen, _pairs[i].Rejected));
             if (recipe.JudgeOf(stage).Kind is null)
                 await rehearsal.Judge(stage, model, comparisons);
             else

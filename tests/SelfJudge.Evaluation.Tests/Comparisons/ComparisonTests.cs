@@ -1,10 +1,11 @@
+using SelfJudge.Answering;
 using SelfJudge.Evaluation.Comparisons;
 using SelfJudge.Preferences.Data;
 using SelfJudge.Preferences.Judging;
 using SelfJudge.Preferences.Templates;
 using SelfJudge.Tests.Shared;
 
-namespace SelfJudge.Answering.Tests.Comparisons;
+namespace SelfJudge.Evaluation.Tests.Comparisons;
 
 public sealed class ComparisonTests : IDisposable
 {

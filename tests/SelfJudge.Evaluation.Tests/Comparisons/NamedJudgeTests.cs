@@ -1,10 +1,11 @@
 using SelfJudge.Abstractions;
+using SelfJudge.Answering;
 using SelfJudge.Answering.Models;
 using SelfJudge.Evaluation.Comparisons;
 using SelfJudge.Preferences.Sampling;
 using SelfJudge.Runs.Judging;
 
-namespace SelfJudge.Answering.Tests.Comparisons;
+namespace SelfJudge.Evaluation.Tests.Comparisons;
 
 public sealed class NamedJudgeTests
 {

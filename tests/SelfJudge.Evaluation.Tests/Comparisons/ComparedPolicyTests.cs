@@ -1,8 +1,9 @@
+using SelfJudge.Answering;
 using SelfJudge.Evaluation.Comparisons;
 using SelfJudge.Preferences.Data;
 using SelfJudge.Preferences.Templates;
 
-namespace SelfJudge.Answering.Tests.Comparisons;
+namespace SelfJudge.Evaluation.Tests.Comparisons;
 
 public sealed class ComparedPolicyTests
 {

@@ -1,9 +1,10 @@
 using System.Text.Json;
+using SelfJudge.Answering;
 using SelfJudge.Evaluation.Benchmarks;
 using SelfJudge.Preferences.Data;
 using SelfJudge.Tests.Shared;
 
-namespace SelfJudge.Answering.Tests.Benchmarks;
+namespace SelfJudge.Evaluation.Tests.Benchmarks;
 
 public sealed class JudgedBenchmarkTests
 {
