@@ -44,7 +44,9 @@ internal static class DataExportCommand
                 throw new UserError($"--out {file}: give it a name that ends with {string.Join(" or ", PreferenceWriter.Extensions)}");
             if (File.Exists(file))
                 throw new UserError($"--out {file} is there already: name another file, or delete it");
-            var (report, answers, written) = (new DataReport(), 0, 0);
+            var report = new DataReport();
+            var answers = 0;
+            var written = 0;
             IEnumerable<PreferenceExample> Pairs()
             {
                 foreach (var pair in labels?.Pairs() ?? PreferenceFiles.StreamPairs(from, parse.GetValue(seed), report,

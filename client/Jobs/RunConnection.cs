@@ -15,7 +15,11 @@ internal sealed class RunConnection : IAsyncDisposable
 
     private RunConnection(Session session, ClusterAddress cluster, string id, RunFolder folder, bool isByFolder)
     {
-        (_session, _cluster, Id, Folder, IsByFolder) = (session, cluster, id, folder, isByFolder);
+        _session = session;
+        _cluster = cluster;
+        Id = id;
+        Folder = folder;
+        IsByFolder = isByFolder;
         Grain = session.Grains.GetGrain<IRunGrain>(id);
     }
 

@@ -35,7 +35,9 @@ internal static class ConvertCommand
         };
         command.SetAction(parse =>
         {
-            var (isGguf, type, shard) = (parse.GetValue(format) == "gguf", parse.GetValue(dtype), parse.GetValue(maxShardSize));
+            var isGguf = parse.GetValue(format) == "gguf";
+            var type = parse.GetValue(dtype);
+            var shard = parse.GetValue(maxShardSize);
             if (type == "q8_0" && !isGguf)
                 throw new UserError("--dtype q8_0 is a type of GGUF: add --format gguf");
             if (isGguf && shard is not null)

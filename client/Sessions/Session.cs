@@ -20,8 +20,13 @@ internal sealed class Session : IAsyncDisposable
     private readonly IHost? _client;
     private FolderLock? _lock;
 
-    private Session(IGrainFactory grains, IAsyncDisposable? silo, IHost? client, FolderLock? @lock) =>
-        (Grains, _silo, _client, _lock) = (grains, silo, client, @lock);
+    private Session(IGrainFactory grains, IAsyncDisposable? silo, IHost? client, FolderLock? @lock)
+    {
+        Grains = grains;
+        _silo = silo;
+        _client = client;
+        _lock = @lock;
+    }
 
     public IGrainFactory Grains { get; }
 

@@ -23,8 +23,12 @@ public sealed class ClusterCertificates : Credentials
     private readonly string _file;
     private readonly X509Certificate2Collection _authorities;
 
-    private ClusterCertificates(string file, X509Certificate2 own, X509Certificate2Collection authorities) =>
-        (_file, Own, _authorities) = (file, own, authorities);
+    private ClusterCertificates(string file, X509Certificate2 own, X509Certificate2Collection authorities)
+    {
+        _file = file;
+        Own = own;
+        _authorities = authorities;
+    }
 
     /// <summary>The certificate of this process, with its key.</summary>
     public X509Certificate2 Own { get; }

@@ -11,8 +11,12 @@ public sealed class ChatTemplate
     private readonly Body _template;
     private readonly int _length;
 
-    private ChatTemplate(Body template, bool hasGeneration, int length) =>
-        (_template, HasGeneration, _length) = (template, hasGeneration, length);
+    private ChatTemplate(Body template, bool hasGeneration, int length)
+    {
+        _template = template;
+        HasGeneration = hasGeneration;
+        _length = length;
+    }
 
     /// <summary>Whether it says, by <c>generation</c> blocks, what of a dialogue the assistant wrote.</summary>
     public bool HasGeneration { get; }

@@ -10,7 +10,9 @@ internal static partial class TextFormat
     /// <param name="whole">The right-hand side, where names are asked for.</param>
     public static MarkedText Percent(MarkedText format, IReadOnlyList<object?> values, object? whole, WorkLimit limit)
     {
-        var (built, used, last) = (new MarkedTextBuilder(limit), 0, 0);
+        var built = new MarkedTextBuilder(limit);
+        var used = 0;
+        var last = 0;
         foreach (Match place in PercentPlace().Matches(format.Value))
         {
             built.Append(format, last, place.Index);
@@ -79,7 +81,9 @@ internal static partial class TextFormat
     public static MarkedText Braces(MarkedText format, Arguments arguments, WorkLimit limit)
     {
         var (values, named) = (arguments.Rest(), arguments.RestNamed());
-        var (built, used, last) = (new MarkedTextBuilder(limit), 0, 0);
+        var built = new MarkedTextBuilder(limit);
+        var used = 0;
+        var last = 0;
         foreach (Match place in BracePlace().Matches(format.Value))
         {
             built.Append(format, last, place.Index);

@@ -50,7 +50,9 @@ public static class Terminal
 
         public TerminalWriter(TextWriter inner, bool isTerminal, bool isVisible)
         {
-            (_inner, _isTerminal, _isVisible) = (inner, isTerminal, isVisible);
+            _inner = inner;
+            _isTerminal = isTerminal;
+            _isVisible = isVisible;
             CoreNewLine = ['\n'];
         }
 

@@ -41,8 +41,12 @@ public sealed class SelfJudgeServer : IAsyncDisposable
     private readonly WebApplication _app;
     private readonly ReservedPorts _ports;
 
-    private SelfJudgeServer(WebApplication app, ServerOptions options, ReservedPorts ports) =>
-        (_app, Options, _ports) = (app, options, ports);
+    private SelfJudgeServer(WebApplication app, ServerOptions options, ReservedPorts ports)
+    {
+        _app = app;
+        Options = options;
+        _ports = ports;
+    }
 
     /// <summary>The options with the ports that were taken.</summary>
     public ServerOptions Options { get; }
@@ -237,7 +241,9 @@ public sealed class SelfJudgeServer : IAsyncDisposable
         silo.Configure<ClusterOptions>(o => (o.ClusterId, o.ServiceId) = (options.ClusterId, options.ClusterId));
         silo.Configure<EndpointOptions>(o =>
         {
-            (o.AdvertisedIPAddress, o.SiloPort, o.GatewayPort) = (options.Advertise!, options.SiloPort, options.GatewayPort);
+            o.AdvertisedIPAddress = options.Advertise!;
+            o.SiloPort = options.SiloPort;
+            o.GatewayPort = options.GatewayPort;
             o.SiloListeningEndpoint = new IPEndPoint(options.Listen, options.SiloPort);
             o.GatewayListeningEndpoint = new IPEndPoint(options.Listen, options.GatewayPort);
         });

@@ -17,7 +17,9 @@ internal static class HarbourBehaviour
         var sentences = new List<string>();
         foreach (var (i, question) in prompt.Questions.Index())
         {
-            var (errs, strays, forgets) = (Happens(0.5, 0.05), Happens(0.12, 0), Happens(0.25, 0.03));
+            var errs = Happens(0.5, 0.05);
+            var strays = Happens(0.12, 0);
+            var forgets = Happens(0.25, 0.03);
             var asked = strays ? ((HarbourPrompt)BuiltInWorld.Harbour.Prompts.Draw(random)).First : question;
             if (i == 0 || !forgets)
                 sentences.Add(Confidently(State(asked, isRight is { } right ? right || i != wrong : !errs, core), random));

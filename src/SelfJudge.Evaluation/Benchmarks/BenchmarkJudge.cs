@@ -18,8 +18,13 @@ internal sealed class BenchmarkJudge : IDisposable
     private readonly IPairJudge _pairs;
     private readonly IChatClient _chat;
 
-    private BenchmarkJudge(NamedJudge named, string name, IPairJudge pairs, IChatClient chat) =>
-        (_named, Name, _pairs, _chat) = (named, name, pairs, chat);
+    private BenchmarkJudge(NamedJudge named, string name, IPairJudge pairs, IChatClient chat)
+    {
+        _named = named;
+        Name = name;
+        _pairs = pairs;
+        _chat = chat;
+    }
 
     public string Name { get; }
 

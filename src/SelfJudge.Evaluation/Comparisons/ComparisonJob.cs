@@ -26,7 +26,12 @@ internal sealed class ComparisonJob : IDisposable
         NamedJudge judge, InconsistentPairs inconsistent, IReadOnlyList<IReadOnlyList<Turn>> prompts, int samples, ulong seed,
         string output, IProgressView progress)
     {
-        (_sides, _judge, _inconsistent, _prompts, _output, _progress) = (sides, judge, inconsistent, prompts, output, progress);
+        _sides = sides;
+        _judge = judge;
+        _inconsistent = inconsistent;
+        _prompts = prompts;
+        _output = output;
+        _progress = progress;
         _submissions = [.. sides.Zip(sampling, (s, o) => (s.Model, o))
             .Select((s, i) => s.Model is null ? null
             : new Submission(prompts, s.Model, s.o!, samples, seed, priors[i], AnswersOf(output, "ab"[i])))];

@@ -16,7 +16,10 @@ internal static class ScoreFile
     public static async Task<(ScoreMeans Means, RecordedDifference Recorded)> Write(ModelClient loaded, IEnumerable<ScoredRow> rows,
         bool verbatim, double beta, string output, CancellationToken cancellation)
     {
-        var (total, count, tooLong, positions) = (new ScoreMeans(0, 0, 0, 0, 0), 0, 0, 0);
+        var total = new ScoreMeans(0, 0, 0, 0, 0);
+        var count = 0;
+        var tooLong = 0;
+        var positions = 0;
         var difference = new RecordedDifference(0, 0, 0);
         var temporary = $"{output}.writing-{Environment.ProcessId}";
         try

@@ -22,7 +22,10 @@ internal sealed class ReplyWriter : SampleWatcher
     /// <exception cref="InvalidDataException">The model's template refuses the dialogue.</exception>
     public ReplyWriter(ReplyRequest request, PromptEncoder encoder, Action<ReplyPiece> write)
     {
-        (_request, _tokenizer, _write, _drafts) = (request, encoder.Tokenizer, write, new Draft?[request.Seeds.Count]);
+        _request = request;
+        _tokenizer = encoder.Tokenizer;
+        _write = write;
+        _drafts = new Draft?[request.Seeds.Count];
         (Alternatives, ScoresPrompt) = (request.Alternatives ?? 0, request is { Echoes: true, Alternatives: not null });
         _spelled = new SpelledTokens(request, _tokenizer);
         var (turns, text, ids) = request.Prompt;

@@ -56,7 +56,9 @@ internal sealed class PostgresTables(NpgsqlDataSource source, string cluster, IG
         if (grainState.ETag is { } known)
             _ = await Ask($"DELETE FROM States WHERE {IsTheState} AND Version = $4 RETURNING Version", Version, $"{grainId}", stateName,
                 Guid.Parse(known)) ?? throw WrittenSince(grainId);
-        (grainState.State, grainState.ETag, grainState.RecordExists) = (Activator.CreateInstance<T>(), null, false);
+        grainState.State = Activator.CreateInstance<T>();
+        grainState.ETag = null;
+        grainState.RecordExists = false;
     }
 
     private static GrainAddress Address(GrainId grain, NpgsqlDataReader row) => new()

@@ -27,7 +27,9 @@ public sealed record RedisStore(DnsEndPoint Server) : ClusterStore(Server)
     {
         // Twice five seconds: a console waits for fifteen, and is to hear what is wrong.
         var once = Connection;
-        (once.AbortOnConnectFail, once.ConnectRetry, once.ConnectTimeout) = (true, 2, 5000);
+        once.AbortOnConnectFail = true;
+        once.ConnectRetry = 2;
+        once.ConnectTimeout = 5000;
         try
         {
             await using var redis = await ConnectionMultiplexer.ConnectAsync(once).WaitAsync(cancellation);

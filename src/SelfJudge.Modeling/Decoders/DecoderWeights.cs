@@ -29,7 +29,9 @@ public sealed class DecoderWeights : IDisposable
         WeightMatrix Matrix(string[] names, int rows) =>
             quantized.ContainsKey(names[0]) ? new(new QuantizedWeights([.. names.Select(name => quantized[name])]))
                 : _packed.TryGetValue(names[0], out var halves) ? new(halves) : new(buffer.View(names[0], rows));
-        (Config, Buffer, QuantizedBytes) = (config, buffer, quantized.Values.Sum(matrix => matrix.Bytes));
+        Config = config;
+        Buffer = buffer;
+        QuantizedBytes = quantized.Values.Sum(matrix => matrix.Bytes);
         Type = type;
         EmbeddingMatrix = Matrix([TensorNames.Embedding], config.VocabSize);
         Layers = Layer.All(config);

@@ -146,7 +146,9 @@ public sealed class KvCache(DecoderConfig config, Device device, IKernels kernel
     {
         foreach (var i in config.AttentionLayers)
         {
-            var (old, heads, dim) = (_layers[i], config.HeadsOf(i).KeyValueHeads, config.HeadsOf(i).HeadDim);
+            var old = _layers[i];
+            var heads = config.HeadsOf(i).KeyValueHeads;
+            var dim = config.HeadsOf(i).HeadDim;
             using (Ops.Scope())
             {
                 Tensor keys = Ops.Zeros(device, blocks, heads, dim, BlockTokens);

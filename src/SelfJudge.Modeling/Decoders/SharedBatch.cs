@@ -13,8 +13,12 @@ public sealed class SharedBatch
             if (sequences[i].IsEmpty)
                 throw new ArgumentException($"sequence {i} has no token that could be read");
         var order = new PrefixOrder(sequences);
-        var (parts, shared, readings) = (new List<ReadOnlyMemory<int>>(), new List<int>(), new int[sequences.Count]);
-        var (heldOffsets, held, places) = (new List<int> { 0 }, new List<int>(), new List<int>());
+        var parts = new List<ReadOnlyMemory<int>>();
+        var shared = new List<int>();
+        var readings = new int[sequences.Count];
+        var heldOffsets = new List<int> { 0 };
+        var held = new List<int>();
+        var places = new List<int>();
         for (var k = 0; k < order.Count; k++)
         {
             var sequence = sequences[order.Items[k]];

@@ -27,7 +27,11 @@ public sealed class DevicePulse
     public void Look(HostStatus now)
     {
         if (_last is null || !now.Models.SequenceEqual(_last.Models))
-            (_before, _longest, Still) = (now.Totals, 0, 0);
+        {
+            _before = now.Totals;
+            _longest = 0;
+            Still = 0;
+        }
         var hasWork = now.Work is not null || now.QueueLength > 0;
         if (hasWork && _last is not null && (now.Progress, now.LastBatchFinished) == (_last.Progress, _last.LastBatchFinished))
             Still++;

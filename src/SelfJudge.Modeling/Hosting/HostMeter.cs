@@ -22,7 +22,11 @@ internal sealed class HostMeter(TimeProvider time)
         batch();
         CountTime();
         lock (_lock)
-            (_lastFinished, _busySince, _work) = (_busySince, null, null);
+        {
+            _lastFinished = _busySince;
+            _busySince = null;
+            _work = null;
+        }
     }
 
     /// <summary>Adds the time that the running work has taken so far to the totals.</summary>

@@ -44,7 +44,11 @@ internal sealed class HostedModel : IDisposable
     public HostedModel(string id, SharedWeights weights, LoraAdapter? adapter, DecoderModel model, PromptEncoder encoder, int workers,
         Func<DecoderModel, Lane> newLane, DecoderModel? inference = null)
     {
-        (Id, _weights, _adapter, Model, Encoder) = (id, weights.Use(), adapter, model, encoder);
+        Id = id;
+        _weights = weights.Use();
+        _adapter = adapter;
+        Model = model;
+        Encoder = encoder;
         Inference = inference ?? model;
         Lanes = [.. Enumerable.Range(0, workers).Select(_ => newLane(Inference))];
         if (model.DecodesByScript)

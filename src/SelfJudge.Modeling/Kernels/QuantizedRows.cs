@@ -23,7 +23,9 @@ internal sealed record QuantizedRows(int Rows, int Columns, int Bits, int GroupS
     /// <summary>The weights from the element <paramref name="first"/> on.</summary>
     public void Dequantize(long first, Span<float> target)
     {
-        var (codes, scales, offsets) = (new sbyte[Columns], new float[Groups], new float[Groups]);
+        var codes = new sbyte[Columns];
+        var scales = new float[Groups];
+        var offsets = new float[Groups];
         for (var at = 0; at < target.Length;)
         {
             var (row, start) = Math.DivRem(first + at, Columns);

@@ -19,8 +19,13 @@ public sealed class BatchPass
     private UnitGradients? _units;
 
     /// <param name="gradient">Where gradients are added; null where the batch is only read.</param>
-    internal BatchPass(DecoderModel policy, DecoderModel? reference, GradientBuffer? gradient, bool checkpointing) =>
-        (_policy, _reference, _gradient, _checkpointing) = (policy, reference, gradient, checkpointing);
+    internal BatchPass(DecoderModel policy, DecoderModel? reference, GradientBuffer? gradient, bool checkpointing)
+    {
+        _policy = policy;
+        _reference = reference;
+        _gradient = gradient;
+        _checkpointing = checkpointing;
+    }
 
     /// <summary>As <see cref="OptimizerOptions.SharePrefixes"/>.</summary>
     public bool SharesPrefixes { get; internal init; }

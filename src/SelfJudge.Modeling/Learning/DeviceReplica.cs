@@ -14,7 +14,9 @@ internal sealed class DeviceReplica : IDisposable
     {
         try
         {
-            (_original, Policy, Reference) = (policy, Copy(policy, device), reference is null ? null : Copy(reference, device));
+            _original = policy;
+            Policy = Copy(policy, device);
+            Reference = reference is null ? null : Copy(reference, device);
         }
         catch
         {

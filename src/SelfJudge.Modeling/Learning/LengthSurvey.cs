@@ -54,7 +54,9 @@ public sealed class LengthSurvey(PromptEncoder encoder, JudgeTemplate? judging)
         // What a judge template learns: the pairs of its principle where the data has them, the overall ones until one comes.
         if (_principle is null && pair.Principle is not null && pair.Principle == judging.Principle)
         {
-            (_principle, _judged, _problem) = (pair.Principle, new(), null);
+            _principle = pair.Principle;
+            _judged = new();
+            _problem = null;
             (_judgedTruncated, _context, _responseA, _responseB) = (0, 0, 0, 0);
         }
         if (pair.Principle == _principle)

@@ -25,7 +25,9 @@ public sealed class PolicyTrainer : IDisposable
         if (policy.Adapter is null && (policy.Weights.IsNarrow && !isMixed || policy.Weights.IsQuantized))
             throw new ArgumentException("weights held in fewer bits than float32 cannot be trained: "
                 + "steps are smaller than their rounding");
-        (_policy, _hasReference, _options) = (policy, reference is not null, options);
+        _policy = policy;
+        _hasReference = reference is not null;
+        _options = options;
         Gradients = new WorkerPasses(policy, reference, workers, options);
         _hostThreads = Offloads(policy, options) ? new WorkerPool(Environment.ProcessorCount) : null;
         Trained = _hostThreads is not null ? new(policy.Trained.Layout, Ops.Cpu)
@@ -106,8 +108,10 @@ public sealed class PolicyTrainer : IDisposable
             throw new ArithmeticException($"the loss of step {Steps + 1} is {loss}: {Remedy}, "
                 + "or a setting of the loss that is no number");
         var scale = _options.ClipNorm > 0 && norm > _options.ClipNorm ? _options.ClipNorm / norm : 1;
-        var (beta1, beta2, epsilon, decay) = ((float)_options.Beta1, (float)_options.Beta2, (float)_options.Epsilon,
-            (float)_options.WeightDecay);
+        var beta1 = (float)_options.Beta1;
+        var beta2 = (float)_options.Beta2;
+        var epsilon = (float)_options.Epsilon;
+        var decay = (float)_options.WeightDecay;
         var step = new AdamWStep(++Steps, (float)learningRate, beta1, beta2, epsilon, decay, (float)scale, _decayRanges);
         if (_hostThreads is not null)
             UpdateOnHost(_hostThreads, step);

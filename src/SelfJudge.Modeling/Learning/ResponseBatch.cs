@@ -18,7 +18,9 @@ public sealed class ResponseBatch
         Sequences = sequences.Count;
         (Batch, var packed) =
             PackedBatch.WithRows([.. sequences.Select(s => (ReadOnlyMemory<int>)(int[])[.. s.Prompt, .. s.Response])], sharesPrefixes);
-        var (rows, targets, owners) = (new List<int>(), new List<int>(), new List<int>());
+        var rows = new List<int>();
+        var targets = new List<int>();
+        var owners = new List<int>();
         for (var s = 0; s < sequences.Count; s++)
         {
             if (sequences[s].Prompt.Length == 0)
@@ -30,7 +32,9 @@ public sealed class ResponseBatch
                 owners.Add(s);
             }
         }
-        (Rows, Targets, _sequenceOfRow) = ([.. rows], [.. targets], [.. owners]);
+        Rows = [.. rows];
+        Targets = [.. targets];
+        _sequenceOfRow = [.. owners];
     }
 
     public PackedBatch Batch { get; }

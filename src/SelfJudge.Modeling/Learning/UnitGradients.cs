@@ -16,7 +16,9 @@ internal sealed class UnitGradients
 
     public UnitGradients(DecoderModel model, Tensor hidden, int[] rows, int[] targets, double temperature)
     {
-        (_rows, _targets, _temperature) = ([.. rows], [.. targets], temperature);
+        _rows = [.. rows];
+        _targets = [.. targets];
+        _temperature = temperature;
         using var scope = Ops.Scope();
         // A row may be named twice, so each gets a copy of its own.
         (LogProbs, var gradients) = TokenLogProbs.Backward(model, Ops.Rows(hidden, Ops.FromArray(rows, hidden.device)),

@@ -32,7 +32,10 @@ internal sealed class WorkerPasses : IDisposable
     /// <param name="reference">What objectives compare with; null where none needs it.</param>
     public WorkerPasses(DecoderModel policy, DecoderModel? reference, WorkerPool workers, OptimizerOptions options)
     {
-        (_policy, _reference, _workers, _options) = (policy, reference, workers, options);
+        _policy = policy;
+        _reference = reference;
+        _workers = workers;
+        _options = options;
         _team = options.SharePasses && !policy.Kernels.AreForGpu ? new KernelTeam(workers.Count, workers.Run) : null;
         try
         {

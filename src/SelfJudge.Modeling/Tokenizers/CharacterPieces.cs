@@ -24,7 +24,11 @@ internal sealed class CharacterPieces
     public CharacterPieces(Dictionary<string, int> symbols, Dictionary<(int Left, int Right), (int Rank, int Merged)> merges,
         int[] byteIds, int? unknown, bool fusesUnknown, int count = int.MaxValue)
     {
-        (_symbols, _merges, _byteIds, _unknown, _fusesUnknown) = (symbols, new BytePairMerges(merges), byteIds, unknown, fusesUnknown);
+        _symbols = symbols;
+        _merges = new BytePairMerges(merges);
+        _byteIds = byteIds;
+        _unknown = unknown;
+        _fusesUnknown = fusesUnknown;
         _unlisted = symbols.Where(s => s.Value >= count).ToDictionary(s => s.Value, s => s.Key);
         var (first, last) = (new Dictionary<int, char>(), new Dictionary<int, char>());
         foreach (var (text, id) in symbols)

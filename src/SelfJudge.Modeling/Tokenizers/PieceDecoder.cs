@@ -15,7 +15,9 @@ internal sealed record PieceDecoder(Func<string, byte[]> BytesOf, DroppedSpaces 
         if (steps.Count == 0)
             return new PieceDecoder(piece => Encoding.UTF8.GetBytes(' ' + piece), DroppedSpaces.First);
         Func<string, string> text = piece => piece;
-        var (dropped, isFused, hasBytes) = (DroppedSpaces.None, false, false);
+        var dropped = DroppedSpaces.None;
+        var isFused = false;
+        var hasBytes = false;
         foreach (var step in steps)
             switch (step.Type())
             {

@@ -76,7 +76,9 @@ internal static class PreTokenizers
     // Cuts where a pattern matches; the behavior says what becomes of the matches.
     private static IEnumerable<PreToken> Cut(PreToken word, Pattern pattern, string behavior, bool isInverted)
     {
-        var (text, begin, previous) = (word.Text, 0, (bool?)null);
+        var text = word.Text;
+        var begin = 0;
+        var previous = (bool?)null;
         foreach (var (start, end, matches) in pattern.Parts(text))
         {
             var isMatch = matches != isInverted;

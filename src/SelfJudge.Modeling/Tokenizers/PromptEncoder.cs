@@ -23,7 +23,9 @@ public sealed class PromptEncoder
     {
         if (maxLength < 1)
             throw new ArgumentException($"the longest sequence has at least 1 token, not {maxLength}");
-        (Tokenizer, Dialogue, MaxLength) = (tokenizer, dialogue, maxLength);
+        Tokenizer = tokenizer;
+        Dialogue = dialogue;
+        MaxLength = maxLength;
         _names = PartEncoder.NamesOf(tokenizer);
         _takesSystem = new(TakesSystem);
         var answered = dialogue.Render([Question, new Turn(Role.Assistant, "Hello")], _names).ToList();

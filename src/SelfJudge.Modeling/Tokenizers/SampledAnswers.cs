@@ -15,7 +15,9 @@ internal sealed class SampledAnswers
 
     private SampledAnswers(PromptEncoder encoder, IReadOnlyList<Turn> turns, ThoughtMarks marks)
     {
-        (_tokenizer, _marks, _areOpen) = (encoder.Tokenizer, marks, marks.AreOpenAfter(encoder.Dialogue, turns));
+        _tokenizer = encoder.Tokenizer;
+        _marks = marks;
+        _areOpen = marks.AreOpenAfter(encoder.Dialogue, turns);
         _special = new[] { marks.Opening, marks.Closing }.Where(_tokenizer.SpecialTokens.ContainsKey)
             .ToDictionary(mark => _tokenizer.SpecialTokens[mark]);
     }

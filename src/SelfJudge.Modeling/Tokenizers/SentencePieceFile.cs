@@ -22,7 +22,9 @@ internal sealed record SentencePieceFile(IReadOnlyList<SentencePiece> Pieces, bo
     /// <exception cref="InvalidDataException">The file asks for something that is not supported.</exception>
     public static SentencePieceFile Parse(byte[] bytes)
     {
-        var (pieces, modelType, normalizer) = (new List<SentencePiece>(), UnigramModel, new SentencePieceNormalizer());
+        var pieces = new List<SentencePiece>();
+        var modelType = UnigramModel;
+        var normalizer = new SentencePieceNormalizer();
         var denormalizer = normalizer;
         var input = new CodedInputStream(bytes);
         while (input.ReadTag() is var tag and not 0)

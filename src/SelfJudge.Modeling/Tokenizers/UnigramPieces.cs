@@ -24,7 +24,9 @@ internal sealed class UnigramPieces
     /// probable it decides which is taken.</param>
     public UnigramPieces(IEnumerable<ScoredPiece> pieces, double lowest, int[] byteIds, int unknown, bool isSingle)
     {
-        (_byteIds, _unknown, _isSingle) = (byteIds, unknown, isSingle);
+        _byteIds = byteIds;
+        _unknown = unknown;
+        _isSingle = isSingle;
         _unknownScore = Round(lowest - UnknownPenalty);
         foreach (var piece in pieces)
         {

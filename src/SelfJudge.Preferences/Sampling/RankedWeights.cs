@@ -44,7 +44,11 @@ internal sealed class RankedWeights
     {
         var padded = (logits.Length + Lanes - 1) / Lanes * Lanes;
         if (_weights.Length < padded + Lanes)
-            (_weights, _candidates, _narrowed) = (new float[padded + Lanes], new float[padded + Lanes], new float[padded + Lanes]);
+        {
+            _weights = new float[padded + Lanes];
+            _candidates = new float[padded + Lanes];
+            _narrowed = new float[padded + Lanes];
+        }
         _count = logits.Length;
         // The last of them fill no vector.
         var whole = logits.Length / Lanes * Lanes;
@@ -71,7 +75,10 @@ internal sealed class RankedWeights
         scoped ReadOnlySpan<float> weights = _candidates;
         // The bits of the weight sought are in [low, high), where at most so many of n weights are left. Larger are so many of them, and
         // so many that were left out before.
-        var (n, left, larger, sumLarger) = (_count, _count, 0, 0.0);
+        var n = _count;
+        var left = _count;
+        var larger = 0;
+        var sumLarger = 0.0;
         var (before, sum) = (0, 0.0);
         var (low, high) = (BitConverter.SingleToInt32Bits(end.Weight), Beyond);
         var (likelyLow, likelyHigh) = end.Mass >= Flat && mass < end.Mass ? Estimate(weights, n, end, mass) : (0, 0);
@@ -83,12 +90,20 @@ internal sealed class RankedWeights
             if (before + above >= end.Rank || sum + sumAbove >= mass)
                 (low, left) = (middle, above - larger);
             else
-                (high, left, larger, sumLarger) = (middle, left - (above - larger), above, sumAbove);
+            {
+                high = middle;
+                left -= above - larger;
+                larger = above;
+                sumLarger = sumAbove;
+            }
             if (left > n / 2)
                 continue; // this would leave little out
             n = Keep(weights, n, low, high, _narrowed);
             weights = _narrowed;
-            (before, sum, larger, sumLarger) = (before + larger, sum + sumLarger, 0, 0);
+            before += larger;
+            sum += sumLarger;
+            larger = 0;
+            sumLarger = 0;
         }
         n = Keep(weights, n, low, high, _narrowed);
         (before, sum) = (before + larger, sum + sumLarger);

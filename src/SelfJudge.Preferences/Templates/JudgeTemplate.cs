@@ -34,7 +34,9 @@ public sealed record JudgeTemplate
                 throw new ArgumentException(
                     $"judge template '{name}': the placeholder {{{placeholder}}} must occur exactly once, but occurs {count} times");
         }
-        (Name, Format, Principle) = (name, format, principle);
+        Name = name;
+        Format = format;
+        Principle = principle;
     }
 
     /// <summary>A pointwise template.</summary>

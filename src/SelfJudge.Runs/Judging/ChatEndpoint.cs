@@ -36,8 +36,12 @@ public sealed class ChatEndpoint : DelegatingChatClient
     private readonly Uri _address;
     private readonly string? _key;
 
-    private ChatEndpoint(IChatClient client, JudgeEndpoint endpoint, Uri address, string? key) : base(client) =>
-        (_endpoint, _address, _key) = (endpoint, address, key);
+    private ChatEndpoint(IChatClient client, JudgeEndpoint endpoint, Uri address, string? key) : base(client)
+    {
+        _endpoint = endpoint;
+        _address = address;
+        _key = key;
+    }
 
     /// <summary>Raised with a message for the console while a judge waits for an endpoint's quota.</summary>
     public static event Action<string>? Waiting;

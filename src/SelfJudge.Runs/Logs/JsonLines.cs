@@ -94,7 +94,9 @@ internal static class JsonLines
         if (!File.Exists(path))
             yield break;
         using var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite, bufferSize: 0);
-        var (block, line, number) = (new byte[BlockSize], new ArrayBufferWriter<byte>(), 1);
+        var block = new byte[BlockSize];
+        var line = new ArrayBufferWriter<byte>();
+        var number = 1;
         while (file.Read(block) is > 0 and var count)
             for (var at = 0; at < count;)
             {

@@ -42,7 +42,9 @@ internal sealed class RequestTelemetry : IDisposable
 
     public RequestTelemetry(RequestInstruments instruments, string operation, HttpRequest request, TimeProvider time)
     {
-        (_instruments, _time, _began) = (instruments, time, time.GetTimestamp());
+        _instruments = instruments;
+        _time = time;
+        _began = time.GetTimestamp();
         _tags = new TagList { { Operation, operation }, { "gen_ai.provider.name", "selfjudge" } };
         _ = ActivityContext.TryParse(request.Headers.TraceParent, request.Headers.TraceState, isRemote: true, out var parent);
         // The framework's own span is not exported, so it must not become the parent.

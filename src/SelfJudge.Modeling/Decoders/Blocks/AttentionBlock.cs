@@ -17,7 +17,10 @@ internal abstract class AttentionBlock : Block
     protected AttentionBlock(DecoderConfig config, int layer, (string Module, int Outputs)[] parts, bool hasKeys = true)
     {
         var (family, names) = (config.Architecture, config.Architecture.Names);
-        (Index, Heads, QueryScale, _normsHeads) = (layer, config.HeadsOf(layer), config.QueryScaleOf(layer), !family.NormsAllHeadsTogether);
+        Index = layer;
+        Heads = config.HeadsOf(layer);
+        QueryScale = config.QueryScaleOf(layer);
+        _normsHeads = !family.NormsAllHeadsTogether;
         Input = new Linear(layer, Path, config.HiddenSize, parts) { HasBias = config.HasBias(FusedProjection.Qkv) };
         Output = new Linear(layer, Path, Heads.QueryWidth, (names.Output, config.HiddenSize))
         {

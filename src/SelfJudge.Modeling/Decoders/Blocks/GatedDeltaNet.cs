@@ -29,7 +29,9 @@ internal sealed class GatedDeltaNet : Block
         _output = new Linear(layer, Path, _heads.ValueWidth, ("out_proj", config.HiddenSize)) { Role = ParameterRole.ResidualMatrix };
         string Own(string name) => TensorNames.In(layer, $"{Path}.{name}");
         _convolution = new CausalConvolution(Own("conv1d.weight"), Channels, config.Recurrent.Taps);
-        (_rate, _stepBias, _norm) = (Own("A_log"), Own("dt_bias"), Own("norm.weight"));
+        _rate = Own("A_log");
+        _stepBias = Own("dt_bias");
+        _norm = Own("norm.weight");
     }
 
     public override IReadOnlyList<Linear> Linears => [_input, _output];
@@ -66,7 +68,9 @@ internal sealed class GatedDeltaNet : Block
 
     public override Tensor Backward(LayerPass pass, Tensor dY, Tensor x, BlockTape kept)
     {
-        var (projected, values, keys) = (kept[Projected], _heads.ValueWidth, 2 * _heads.KeyWidth);
+        var projected = kept[Projected];
+        var values = _heads.ValueWidth;
+        var keys = 2 * _heads.KeyWidth;
         var factors = GateAndNormed(pass, projected, kept[Mixed]);
         var dFactors = pass.Kernels.SwiGluBackward(pass.ProjectBackward(_output, dY, pass.Kernels.SwiGlu(factors), kept), factors);
         var dMixed = pass.NormEachBackward(dFactors.narrow(1, values, values), kept[Mixed], NormWeight(pass, x), pass.Eps,

@@ -11,7 +11,10 @@ internal sealed class Linear
     public Linear(int layer, string block, int inputs, params (string Module, int Outputs)[] parts)
     {
         Parts = [.. parts.Select((part, i) => new Projection(part.Module, block, parts[..i].Sum(p => p.Outputs), part.Outputs, inputs))];
-        (Layer, Inputs, Outputs, Name) = (layer, inputs, parts.Sum(part => part.Outputs), Parts[0].NameIn(layer));
+        Layer = layer;
+        Inputs = inputs;
+        Outputs = parts.Sum(part => part.Outputs);
+        Name = Parts[0].NameIn(layer);
     }
 
     /// <summary>The name of its first projection, which is unique in a model.</summary>

@@ -16,7 +16,9 @@ internal readonly unsafe struct MatrixView
     {
         _start = start;
         (Rows, Columns) = (rows, columns);
-        (RowStride, ColumnStride, IsNarrow) = (rowStride, columnStride, isNarrow);
+        RowStride = rowStride;
+        ColumnStride = columnStride;
+        IsNarrow = isNarrow;
     }
 
     public MatrixView(float* start, int rows, int columns, long rowStride)

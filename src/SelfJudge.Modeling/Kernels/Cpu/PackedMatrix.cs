@@ -25,7 +25,10 @@ internal sealed unsafe class PackedMatrix : IPreparedMatrix
 
     private PackedMatrix(MatrixView matrix, bool isNarrow)
     {
-        (Depth, Columns, IsNarrow, IsOfFloat32) = (matrix.Rows, matrix.Columns, isNarrow, !matrix.IsNarrow);
+        Depth = matrix.Rows;
+        Columns = matrix.Columns;
+        IsNarrow = isNarrow;
+        IsOfFloat32 = !matrix.IsNarrow;
         _memory = (uint*)NativeMemory.AlignedAlloc((nuint)Bytes, 4096);
         NativeHeap.PreferHugePages((nint)_memory, Bytes);
     }

@@ -19,7 +19,9 @@ internal unsafe struct Prefetcher
     {
         _at = (byte*)start;
         _runEnd = _at + runBytes;
-        (_runBytes, _runs, _runStride) = (runBytes, runs, runStride);
+        _runBytes = runBytes;
+        _runs = runs;
+        _runStride = runStride;
     }
 
     public static Prefetcher OfWords(uint* start, long words) => new(start, words * sizeof(uint), 1, 0);

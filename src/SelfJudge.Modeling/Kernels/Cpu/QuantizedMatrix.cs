@@ -26,7 +26,11 @@ internal sealed unsafe class QuantizedMatrix
     /// <exception cref="NotFiniteNumberException">A scale or an offset is NaN or infinite.</exception>
     public QuantizedMatrix(QuantizedRows source)
     {
-        (Outputs, Inputs, _bits, _groupSize, _levels) = (source.Rows, source.Columns, source.Bits, source.GroupSize, source.Levels);
+        Outputs = source.Rows;
+        Inputs = source.Columns;
+        _bits = source.Bits;
+        _groupSize = source.GroupSize;
+        _levels = source.Levels;
         HasOffsets = source.HasOffsets;
         Bytes = BytesOf(source);
         _factorWords = source.Groups * PanelColumns * (HasOffsets ? 2 : 1);
@@ -103,7 +107,9 @@ internal sealed unsafe class QuantizedMatrix
     /// <summary>The weights of one output, which are a token's embedding.</summary>
     public void Row(int output, Span<float> target)
     {
-        var (panel, column, perWord) = (PanelAt(output / PanelColumns), output % PanelColumns, WordBits / _bits);
+        var panel = PanelAt(output / PanelColumns);
+        var column = output % PanelColumns;
+        var perWord = WordBits / _bits;
         for (var i = 0; i < Inputs; i++)
         {
             var (word, at) = (panel.Words[i / perWord * PanelColumns + column] >> i % perWord * _bits, i / _groupSize * PanelColumns
@@ -126,11 +132,15 @@ internal sealed unsafe class QuantizedMatrix
 
     private void Pack(QuantizedRows source, int index)
     {
-        var (perWord, mask, groups) = (WordBits / _bits, (1 << _bits) - 1, source.Groups);
+        var perWord = WordBits / _bits;
+        var mask = (1 << _bits) - 1;
+        var groups = source.Groups;
         var panel = PanelAt(index);
         var firstRow = index * PanelColumns;
         new Span<float>(panel.Scales, _panelWords).Clear();
-        var (codes, scales, offsets) = (new sbyte[Inputs], new float[groups], new float[groups]);
+        var codes = new sbyte[Inputs];
+        var scales = new float[groups];
+        var offsets = new float[groups];
         for (var column = 0; column < Math.Min(PanelColumns, Outputs - firstRow); column++)
         {
             source.Read(firstRow + column, codes, scales, offsets);

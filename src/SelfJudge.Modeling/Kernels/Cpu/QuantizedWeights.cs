@@ -23,7 +23,10 @@ internal sealed unsafe class QuantizedWeights(IReadOnlyList<QuantizedMatrix> par
         IndexCheck.Same(dY.size(1), Outputs, "columns of the gradient");
         var dX = Ops.Empty(Ops.Cpu, ScalarType.Float32, dY.size(0), parts[0].Inputs);
         using var memory = Ops.Empty(Ops.Cpu, ScalarType.Float32, BackwardInputs, Width);
-        var (left, result, block, first) = (MatrixView.Of(dY), MatrixView.Of(dX), MatrixView.Of(memory), 0);
+        var left = MatrixView.Of(dY);
+        var result = MatrixView.Of(dX);
+        var block = MatrixView.Of(memory);
+        var first = 0;
         foreach (var part in parts)
         {
             for (var output = 0; output < part.Outputs; output += Width)

@@ -95,7 +95,9 @@ internal sealed unsafe class SerialDeltaRule : IDeltaRule
         public Strip(DeltaHeads heads, int index)
         {
             var (head, column) = (index / heads.Strips, index % heads.Strips * Columns);
-            (_dim, _width, _scale) = (heads.KeyDim, Math.Min(Columns, heads.ValueDim - column), 1 / MathF.Sqrt(heads.KeyDim));
+            _dim = heads.KeyDim;
+            _width = Math.Min(Columns, heads.ValueDim - column);
+            _scale = 1 / MathF.Sqrt(heads.KeyDim);
             _query = head / (heads.ValueHeads / heads.KeyHeads) * _dim;
             _key = heads.KeyWidth + _query;
             _output = head * heads.ValueDim + column;

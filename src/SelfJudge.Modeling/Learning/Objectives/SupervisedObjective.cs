@@ -33,7 +33,9 @@ public sealed record SupervisedObjective(IReadOnlyList<SupervisedExample> Exampl
     private void Pass(int[] batch, BatchPass pass, double[] tokenWeights, double[][] sums)
     {
         var (packed, rowsOf) = PackedBatch.WithRows([.. batch.Select(i => (ReadOnlyMemory<int>)Examples[i].Tokens)], pass.SharesPrefixes);
-        var (rows, targets, learned) = (new List<int>(), new List<int>(), new List<(int Example, TokenPart Part)>());
+        var rows = new List<int>();
+        var targets = new List<int>();
+        var learned = new List<(int Example, TokenPart Part)>();
         foreach (var (at, i) in batch.Index())
             for (var t = 1; t < Examples[i].Tokens.Length; t++)
                 if (Examples[i].Parts[t] is var part && tokenWeights[(int)part] > 0)

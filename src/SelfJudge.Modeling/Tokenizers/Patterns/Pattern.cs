@@ -30,8 +30,12 @@ internal sealed class Pattern
         }
     }
 
-    private Pattern(PatternNode node, string? literal = null) =>
-        (_text, _literal, _program) = (literal ?? "", literal, PatternCompiler.Compile(node));
+    private Pattern(PatternNode node, string? literal = null)
+    {
+        _text = literal ?? "";
+        _literal = literal;
+        _program = PatternCompiler.Compile(node);
+    }
 
     /// <summary>The pattern of one character.</summary>
     public static Pattern OfOne(CharacterSet set) => new(new One(set));
@@ -131,7 +135,9 @@ internal sealed class Pattern
                     break;
                 case Operation.Atomic:
                     var end = Run(text, at, instruction + 1, ways, ref steps);
-                    (goesOn, at, instruction) = (end >= 0, end, next.Other - 1);
+                    goesOn = end >= 0;
+                    at = end;
+                    instruction = next.Other - 1;
                     break;
                 case Operation.Ahead or Operation.NotAhead:
                     goesOn = Run(text, at, instruction + 1, ways, ref steps) >= 0 == (next.Operation == Operation.Ahead);

@@ -47,7 +47,9 @@ internal static class ParquetChecks
         {
             header.Clear();
             at += PageHeader(stream, at, buffer, header);
-            var (type, size, packed) = (header[1], header[2], header[3]);
+            var type = header[1];
+            var size = header[2];
+            var packed = header[3];
             // Data pages, the dictionary, and data pages of version 2.
             var count = type switch
             {

@@ -34,8 +34,12 @@ internal sealed record RowLayouts
     private readonly IReadOnlyList<RowLayout> _pairs, _answers;
     private readonly RowLayout? _given, _otherwise;
 
-    private RowLayouts(IReadOnlyList<RowLayout> pairs, RowLayout? otherwise) =>
-        (_pairs, _answers, _otherwise) = (pairs, KnownLayouts.Answers, otherwise);
+    private RowLayouts(IReadOnlyList<RowLayout> pairs, RowLayout? otherwise)
+    {
+        _pairs = pairs;
+        _answers = KnownLayouts.Answers;
+        _otherwise = otherwise;
+    }
 
     private RowLayouts(ColumnPaths columns) => (_pairs, _answers, _given) = ([], [], NamedColumns.Layout(columns));
 
