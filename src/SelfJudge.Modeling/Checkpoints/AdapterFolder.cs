@@ -29,9 +29,9 @@ public static class AdapterFolder
 
     public static bool IsAdapter(string folder) => File.Exists(Path.Combine(folder, ConfigFile));
 
-    /// <summary>The adapter's shape, and the base model that it was trained on as far as it says. A model of the Hugging Face hub is
-    /// given as its folder if the cache has the revision that the adapter names.</summary>
-    /// <exception cref="InvalidDataException">It is missing, damaged, or uses what is not supported.</exception>
+    /// <summary>Reads the adapter's configuration and its base model, if it names one. A Hugging Face hub model is returned as a folder if
+    /// the cache has the revision that the adapter names.</summary>
+    /// <exception cref="InvalidDataException">The configuration is missing, damaged, or uses an unsupported feature.</exception>
     public static (LoraConfig Config, string? BaseModel) ReadConfig(string folder)
     {
         var config = ReadJson(folder, json => Parse(json, null));
@@ -62,9 +62,9 @@ public static class AdapterFolder
         return JsonFile.Read(path, read);
     }
 
-    /// <summary>Checks from the headers that an adapter fits a model. Allocates nothing for it.</summary>
-    /// <exception cref="InvalidDataException">A file or tensor is missing, of another shape than the model asks for, of a type that is not
-    /// supported, or unknown.</exception>
+    /// <summary>Checks from the file headers that an adapter fits a model, without allocating its weights.</summary>
+    /// <exception cref="InvalidDataException">A file or tensor is missing, or a tensor is unknown, has the wrong shape for the model, or
+    /// has an unsupported type.</exception>
     public static void Check(string folder, DecoderConfig model)
     {
         using var tensors = OpenWeights(folder, model, ConfigFor(folder, model));
@@ -179,10 +179,10 @@ public static class AdapterFolder
         return patterns.ToDictionary(p => p.Key, p => patterns.Value<T>(p.Key)!.Value, StringComparer.Ordinal);
     }
 
-    /// <summary>Writes an adapter folder, which then exists whole or not at all.</summary>
+    /// <summary>Writes an adapter folder atomically.</summary>
     /// <param name="baseModel">A folder in Hugging Face's cache is written as the model's name and commit on the hub.</param>
-    /// <param name="origin">What its model card says of where the adapter comes from, in Markdown.</param>
-    /// <param name="chatTemplate">How dialogues were put to it, in Jinja, where that is to be said.</param>
+    /// <param name="origin">The adapter's origin for its model card, in Markdown.</param>
+    /// <param name="chatTemplate">The Jinja chat template that the adapter was trained with; null to write none.</param>
     public static void Write(string folder, LoraConfig config, string baseModel, IReadOnlyList<NamedArray> weights, string origin = "",
         string? chatTemplate = null) =>
         AtomicFolder.Write(folder, temporary =>

@@ -7,9 +7,8 @@ using SelfJudge.Preferences.Serialization;
 namespace SelfJudge.Modeling.Checkpoints;
 
 /// <summary>
-/// The seal of a folder that was written whole: <c>seal.json</c> holds length and XXH3 hash of every other file, and a hash
-/// over these, so that damage is told from what was written, be it in the seal itself. It guards against accidents, not
-/// against forgery.
+/// The checksums of a completely written folder. <c>seal.json</c> holds the length and XXH3 hash of every other file, and a hash over
+/// these, so damage to the seal itself is detected too. It guards against accidents, not against forgery.
 /// </summary>
 public static class FolderSeal
 {
@@ -32,13 +31,12 @@ public static class FolderSeal
         File.WriteAllText(Path.Combine(folder, FileName), JsonSerializer.Serialize(new Content(Version, files, HashOf(files)), Json));
     }
 
-    /// <summary>The hash of a folder's seal, which tells it from every other; null where it has none. Nothing but the seal is looked
-    /// at.</summary>
+    /// <summary>The hash of a folder's seal, which identifies its contents; null if there is no seal. Reads only the seal.</summary>
     /// <exception cref="CheckpointException">The seal is damaged.</exception>
     public static string? HashOf(string folder) => File.Exists(Path.Combine(folder, FileName)) ? Read(folder).Hash : null;
 
-    /// <summary>Checks a folder's files against its seal, or those of them whose names are asked for.</summary>
-    /// <exception cref="CheckpointException">It has no seal, or is not what was sealed; the message begins with the folder and names the
+    /// <summary>Checks a folder's files against its seal: all of them, or those whose names the predicate accepts.</summary>
+    /// <exception cref="CheckpointException">The folder has no seal or does not match it. The message begins with the folder and names the
     /// file.</exception>
     public static void Check(string folder, Func<string, bool>? isAskedFor = null)
     {

@@ -7,8 +7,8 @@ using SelfJudge.Preferences.Templates;
 namespace SelfJudge.Modeling.Checkpoints;
 
 /// <summary>
-/// The file <c>judge.json</c> of a model or an adapter, which says that it judges pointwise, and by which templates. A folder without it
-/// judges pairwise. Template files lie beside it.
+/// The file <c>judge.json</c>, which marks a model or an adapter as a pointwise judge and names its templates. Template files are stored
+/// beside it. A folder without the file judges pairwise.
 /// </summary>
 public static partial class JudgeCard
 {
@@ -53,7 +53,7 @@ public static partial class JudgeCard
         }
     }
 
-    /// <summary>Gives a folder that was made from another one the same card and probe.</summary>
+    /// <summary>Copies the judge card and the probe to a folder derived from the source folder.</summary>
     public static void Copy(string from, string to)
     {
         if (Read(from) is { } templates)

@@ -4,7 +4,7 @@ using SelfJudge.Modeling.Tokenizers;
 
 namespace SelfJudge.Modeling.Checkpoints;
 
-/// <summary>Writes models as Hugging Face folders, a tensor's block at a time: it needs no more memory than the adapter and a
+/// <summary>Writes models as Hugging Face folders, one tensor block at a time. It needs memory only for the adapter and one
 /// block.</summary>
 public static class ModelConversion
 {
@@ -12,13 +12,13 @@ public static class ModelConversion
         ["tokenizer.json", "tokenizer.model", "tokenizer_config.json", "special_tokens_map.json", "added_tokens.json",
             "chat_template.jinja", "chat_template.json", "vocab.json", "merges.txt"];
 
-    /// <summary>Writes a folder that transformers loads; it then exists whole or not at all.</summary>
+    /// <summary>Atomically writes a folder that transformers can load.</summary>
     /// <param name="model">The model folder.</param>
-    /// <param name="adapter">An adapter's folder, or null. Merged: W + scale·B·A. Else it goes into <c>adapter/</c> of the target,
-    /// standing on the target.</param>
+    /// <param name="adapter">An adapter's folder, or null. If merged, the weights become W + scale·B·A. Otherwise the adapter goes into the
+    /// target's <c>adapter/</c>, with the target as its base model.</param>
     /// <param name="bf16">Write BF16, rounded to nearest, instead of F32.</param>
-    /// <param name="maxShardBytes">More weights than that are divided among several files; see <see cref="ShardedSafeTensors"/>.</param>
-    /// <exception cref="InvalidDataException">A folder is damaged, not supported, or the two do not fit.</exception>
+    /// <param name="maxShardBytes">Weights larger than this are split into several files; see <see cref="ShardedSafeTensors"/>.</param>
+    /// <exception cref="InvalidDataException">A folder is damaged or unsupported, or the adapter does not fit the model.</exception>
     public static void Convert(string model, string? adapter, bool merge, bool bf16, string target, long maxShardBytes = long.MaxValue)
     {
         ModelFolder.CheckSeal(model);

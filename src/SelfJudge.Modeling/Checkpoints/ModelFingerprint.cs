@@ -4,8 +4,8 @@ using System.Text;
 namespace SelfJudge.Modeling.Checkpoints;
 
 /// <summary>
-/// What tells a model folder from another, and from itself after it was written anew: names and lengths of its files, and
-/// their beginnings and ends. Weights that were trained on differ in all places, so that they need not be read whole.
+/// Identifies a model folder, and detects a rewrite, by the names, lengths, first bytes and last bytes of its files. Training changes
+/// weights everywhere, so the files need not be read in full.
 /// </summary>
 public static class ModelFingerprint
 {

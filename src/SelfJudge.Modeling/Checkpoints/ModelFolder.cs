@@ -13,7 +13,7 @@ namespace SelfJudge.Modeling.Checkpoints;
 /// files.</summary>
 public static class ModelFolder
 {
-    /// <summary>Stands for the dialogue template of a model that is given token ids only, and so needs no tokenizer.</summary>
+    /// <summary>A placeholder dialogue template for a model that receives only token ids and needs no tokenizer.</summary>
     public const string IdsOnly = "ids only";
 
     private const string ConfigFile = "config.json";
@@ -43,10 +43,10 @@ public static class ModelFolder
             : config;
     }
 
-    /// <summary>Checks that a folder's configuration, tokenizer and weights are there and fit each other, and that its dialogues can be put
-    /// by the template named. Allocates nothing for the weights.</summary>
+    /// <summary>Checks that a folder's configuration, tokenizer and weights exist and fit each other, and that the named template can
+    /// render dialogues. Does not allocate the weights.</summary>
     /// <param name="dialogue">As in <see cref="ReadDialogue"/>.</param>
-    /// <exception cref="InvalidDataException">They do not; the message names what.</exception>
+    /// <exception cref="InvalidDataException">A check fails; the message says which.</exception>
     public static void Check(string folder, string dialogue)
     {
         if (dialogue != IdsOnly)
@@ -54,8 +54,8 @@ public static class ModelFolder
         CheckWeights(folder, ReadConfig(folder));
     }
 
-    /// <summary>Checks from the headers that the weights are there, in the shapes that the configuration asks for; where a run wrote them,
-    /// that they are what it wrote. Allocates nothing for them.</summary>
+    /// <summary>Checks from the file headers that the weights exist and have the configured shapes. Weights that a run wrote must also be
+    /// unchanged. Does not allocate the weights.</summary>
     /// <exception cref="InvalidDataException">A file or tensor is missing, misshapen, of a type that is not supported, or has no place in
     /// the model; the message names it.</exception>
     public static void CheckWeights(string folder, DecoderConfig config)
@@ -72,8 +72,8 @@ public static class ModelFolder
             FolderSeal.Check(folder, name => name.EndsWith(".safetensors", StringComparison.Ordinal));
     }
 
-    /// <summary>Reads weights onto a device, straight from the memory map into their place, or into a narrower type by way of a small
-    /// block. Quantized weights are dequantized.</summary>
+    /// <summary>Reads weights onto a device, directly from the memory map, or through a small buffer when converting to a narrower type.
+    /// Quantized weights are dequantized.</summary>
     /// <exception cref="InvalidDataException">As <see cref="CheckWeights"/>; or a weight is not finite.</exception>
     public static DecoderWeights ReadWeights(string folder, DecoderConfig config, Device device, ScalarType type = ScalarType.Float32) =>
         ReadWeights(folder, config, device, type, keepsQuantized: false);
@@ -100,7 +100,7 @@ public static class ModelFolder
             : null;
     }
 
-    /// <summary>The file that holds a folder's weights, if that is a GGUF file. Safetensors come first.</summary>
+    /// <summary>The GGUF file that holds a folder's weights, or null. Safetensors files take precedence.</summary>
     public static string? GgufIn(string folder) => Directory.Exists(folder) && !SafeTensorsCheckpoint.IsIn(folder)
         && Directory.GetFiles(folder, "*.gguf") is [var only] ? only : null;
 
@@ -120,9 +120,9 @@ public static class ModelFolder
         }
     }
 
-    /// <summary>The tokenizer of a model, all of whose tokens the model knows.</summary>
-    /// <exception cref="InvalidDataException">The folder holds none that is supported, or one with an id beyond the model's
-    /// vocabulary. An added token beyond it is left out instead.</exception>
+    /// <summary>Reads a model's tokenizer and checks that the model's vocabulary covers all its tokens.</summary>
+    /// <exception cref="InvalidDataException">The folder has no supported tokenizer, or a token id is beyond the model's vocabulary. An
+    /// added token beyond the vocabulary is left out instead.</exception>
     public static TextTokenizer ReadTokenizer(string folder, DecoderConfig config)
     {
         var tokenizer = ReadTokenizer(folder);
@@ -132,10 +132,10 @@ public static class ModelFolder
                 + $"to {config.VocabSize - 1} only (vocab_size {config.VocabSize} in {ConfigFile}): {OtherTokenizer}");
     }
 
-    /// <summary>What turns dialogues into the ids of a folder's model.</summary>
+    /// <summary>Reads the encoder that turns dialogues into token ids for a folder's model.</summary>
     /// <param name="dialogue">As in <see cref="ReadDialogue"/>.</param>
-    /// <param name="maxLength">The longest sequence in tokens, where that is to be shorter than the model's positions.</param>
-    /// <param name="now">As there.</param>
+    /// <param name="maxLength">The maximum sequence length in tokens, if it should be below the model's context length.</param>
+    /// <param name="now">The current time, for a template that uses it.</param>
     /// <exception cref="InvalidDataException">As <see cref="ReadTokenizer(string, DecoderConfig)"/>; or the template cannot be
     /// used.</exception>
     public static PromptEncoder ReadEncoder(string folder, string dialogue, int? maxLength = null, DateTimeOffset now = default)
@@ -146,11 +146,11 @@ public static class ModelFolder
             Math.Min(maxLength ?? int.MaxValue, config.MaxPositionEmbeddings));
     }
 
-    /// <summary>How dialogues are put to a folder's model.</summary>
-    /// <param name="named">A dialogue template by name, or the path of its file; <see cref="DialogueTemplate.Auto"/> for the one that the
-    /// model brings, or else the built-in world's for its words, and the paper's for other models.</param>
+    /// <summary>Reads the dialogue template for a folder's model.</summary>
+    /// <param name="named">A template's name or file path. <see cref="DialogueTemplate.Auto"/> selects the model's own template; if there
+    /// is none, the built-in world's for a word-level tokenizer and the paper's for any other.</param>
     /// <param name="now">The time, for a template that asks for it.</param>
-    /// <exception cref="InvalidDataException">It is no template, or cannot be rendered; the message names its file.</exception>
+    /// <exception cref="InvalidDataException">The template is invalid or cannot be rendered; the message names its file.</exception>
     public static IDialogueTemplate ReadDialogue(string folder, TextTokenizer tokenizer, string named, DateTimeOffset now)
     {
         var settings = TokenizerSettings.Read(folder);
@@ -167,7 +167,7 @@ public static class ModelFolder
         }
     }
 
-    /// <summary>The Jinja template that a folder brings, and the file that has it; null where there is none.</summary>
+    /// <summary>The folder's own Jinja chat template and the file that contains it; null if there is none.</summary>
     /// <exception cref="InvalidDataException">A file is damaged.</exception>
     public static (string Source, string Path)? FindChatTemplate(string folder) =>
         TokenizerSettings.Read(folder).ChatTemplate is { } own ? (own.Source, Path.Combine(folder, own.File)) : null;
@@ -176,8 +176,8 @@ public static class ModelFolder
     public static bool HasTokenizer(string folder) =>
         File.Exists(Path.Combine(folder, "tokenizer.json")) || File.Exists(Path.Combine(folder, "tokenizer.model"));
 
-    /// <summary>The tokenizer that a folder holds; of two files that of transformers' choice, <c>tokenizer.json</c>.</summary>
-    /// <exception cref="InvalidDataException">It holds none that is supported.</exception>
+    /// <summary>Reads a folder's tokenizer. Like transformers, it prefers <c>tokenizer.json</c> to <c>tokenizer.model</c>.</summary>
+    /// <exception cref="InvalidDataException">The folder has no supported tokenizer.</exception>
     public static TextTokenizer ReadTokenizer(string folder) => LastTokenizer.Of(folder, ParseTokenizer);
 
     private static TextTokenizer ParseTokenizer(string folder)
@@ -190,8 +190,8 @@ public static class ModelFolder
         throw new InvalidDataException($"{folder} holds no tokenizer: neither tokenizer.model nor tokenizer.json");
     }
 
-    /// <summary>The tokens at which <c>generation_config.json</c> stops; none where it is not there or names none.</summary>
-    /// <exception cref="InvalidDataException">It is damaged.</exception>
+    /// <summary>The stop tokens in <c>generation_config.json</c>; empty if the file is missing or names none.</summary>
+    /// <exception cref="InvalidDataException">The file is damaged.</exception>
     public static IReadOnlyList<int> ReadGenerationEos(string folder)
     {
         var path = Path.Combine(folder, "generation_config.json");
@@ -222,10 +222,9 @@ public static class ModelFolder
         }
     }
 
-    /// <summary>Writes a whole model folder, which then exists whole or not at all. It keeps the settings of the model that the tokenizer
-    /// was read with.</summary>
-    /// <param name="origin">What its model card says of where the model comes from, in Markdown.</param>
-    /// <param name="chatTemplate">How dialogues were put to it, in Jinja; null for what the tokenizer's folder says.</param>
+    /// <summary>Writes a complete model folder atomically. It keeps the settings of the model that the tokenizer came from.</summary>
+    /// <param name="origin">The model's origin for its model card, in Markdown.</param>
+    /// <param name="chatTemplate">The Jinja chat template that the model was trained with; null keeps the tokenizer's.</param>
     public static void Write(string folder, DecoderConfig config, IReadOnlyList<NamedArray> weights, TextTokenizer tokenizer,
         string origin = "", string? chatTemplate = null) =>
         AtomicFolder.Write(folder, temporary =>

@@ -38,8 +38,7 @@ public sealed partial record Architecture
         DefaultKeyValueHeads = 32,
     };
 
-    /// <summary>Qwen 3: queries and keys are normed in the place of biases, and heads have a size of their own (Yang et al.
-    /// 2025).</summary>
+    /// <summary>Qwen 3: normalized queries and keys instead of biases, and an independent head size (Yang et al. 2025).</summary>
     public static Architecture Qwen3 { get; } = new()
     {
         ModelType = "qwen3",
@@ -146,7 +145,7 @@ public sealed partial record Architecture
         DefaultEps = 1e-5f,
     };
 
-    /// <summary>SmolLM 3: a Llama in which every fourth layer does not rotate.</summary>
+    /// <summary>SmolLM 3: a Llama without rotary embeddings in every fourth layer.</summary>
     public static Architecture SmolLm3 { get; } = Llama with
     {
         ModelType = "smollm3",
@@ -190,7 +189,7 @@ public sealed partial record Architecture
         DefaultLocalRopeTheta = 5e5,
     };
 
-    /// <summary>Ministral 3: a Mistral with YaRN, whose queries grow beyond the original positions.</summary>
+    /// <summary>Ministral 3: a Mistral with YaRN, whose queries are scaled up beyond the original context length.</summary>
     public static Architecture Ministral3 { get; } = Mistral with
     {
         ModelType = "ministral3",
@@ -258,7 +257,7 @@ public sealed partial record Architecture
         Unsupported = ["enable_moe_block"],
     };
 
-    /// <summary>Every family that is read.</summary>
+    /// <summary>All supported families.</summary>
     public static IReadOnlyList<Architecture> All { get; } =
     [
         Llama, Mistral, Qwen2, Qwen3, Qwen3Moe, Mixtral, Gemma2, Gemma3, Phi3, Olmo2, SmolLm3, Granite,

@@ -3,18 +3,18 @@ using System.Collections.ObjectModel;
 namespace SelfJudge.Modeling.Decoders;
 
 /// <summary>
-/// A family of decoders as Hugging Face names it: what of a layer differs between families, which keys of a configuration
-/// say so, and what is meant where a key is left out. Whatever it does not say is as in Llama (Touvron et al. 2023).
+/// A Hugging Face decoder family: how its layers differ from other families', which configuration keys control that, and the defaults of
+/// those keys. Anything not specified here is as in Llama (Touvron et al. 2023).
 /// </summary>
 public sealed partial record Architecture
 {
     /// <summary><c>model_type</c> of a configuration.</summary>
     public required string ModelType { get; init; }
 
-    /// <summary>What its classes are called by, before <c>ForCausalLM</c> and <c>ForSequenceClassification</c>.</summary>
+    /// <summary>The prefix of its class names, before <c>ForCausalLM</c> and <c>ForSequenceClassification</c>.</summary>
     public required string ClassName { get; init; }
 
-    /// <summary>Families that compute the same. A checkpoint of one of them may name the other's class.</summary>
+    /// <summary>Class name prefixes of equivalent families, which a checkpoint of this family may use instead.</summary>
     public IReadOnlyList<string> KindredClasses { get; init; } = [];
 
     /// <summary>Whether queries, keys and values have biases.</summary>
@@ -26,37 +26,37 @@ public sealed partial record Architecture
     /// <summary>Whether queries and keys are normed, head by head, before they are rotated.</summary>
     public bool NormsQueriesAndKeys { get; init; }
 
-    /// <summary>Which keys decide about a sliding window.</summary>
+    /// <summary>The configuration keys that control the sliding window.</summary>
     public WindowKeys Window { get; init; }
 
-    /// <summary><c>max_position_embeddings</c> where it is left out.</summary>
+    /// <summary>The default of <c>max_position_embeddings</c>.</summary>
     public required int DefaultPositions { get; init; }
 
-    /// <summary><c>sliding_window</c> where it is left out.</summary>
+    /// <summary>The default of <c>sliding_window</c>.</summary>
     public int? DefaultWindow { get; init; }
 
-    /// <summary><c>num_key_value_heads</c> where it is left out; null for as many as there are heads.</summary>
+    /// <summary>The default of <c>num_key_value_heads</c>; null means the number of query heads.</summary>
     public int? DefaultKeyValueHeads { get; init; }
 
-    /// <summary><c>head_dim</c> where it is left out; null for the hidden size divided by the heads.</summary>
+    /// <summary>The default of <c>head_dim</c>; null means the hidden size divided by the number of heads.</summary>
     public int? DefaultHeadDim { get; init; }
 
-    /// <summary><c>rms_norm_eps</c> where it is left out.</summary>
+    /// <summary>The default of <c>rms_norm_eps</c>.</summary>
     public float DefaultEps { get; init; } = 1e-6f;
 
-    /// <summary><c>rope_theta</c> where it is left out.</summary>
+    /// <summary>The default of <c>rope_theta</c>.</summary>
     public double DefaultRopeTheta { get; init; } = 10_000;
 
-    /// <summary><c>tie_word_embeddings</c> where it is left out.</summary>
+    /// <summary>The default of <c>tie_word_embeddings</c>.</summary>
     public bool IsTiedByDefault { get; init; }
 
-    /// <summary>With <see cref="WindowKeys.Patterned"/>, every so many layers one sees all tokens.</summary>
+    /// <summary>With <see cref="WindowKeys.Patterned"/>, the default interval between layers that attend to all tokens.</summary>
     public int DefaultWindowPattern { get; init; } = 1;
 
-    /// <summary>The rotary base of layers with a window, where it is left out; null if they rotate like the others.</summary>
+    /// <summary>The default rotary base of sliding-window layers; null if they use the same base as the others.</summary>
     public double? DefaultLocalRopeTheta { get; init; }
 
-    /// <summary>Every so many layers one does not rotate, where that is left out; null if all rotate.</summary>
+    /// <summary>The default interval between layers without rotary embeddings; null if all layers have them.</summary>
     public int? DefaultNoRopeInterval { get; init; }
 
     /// <summary>Whether its configurations may ask for LongRoPE (Ding et al. 2024).</summary>
@@ -70,17 +70,17 @@ public sealed partial record Architecture
     /// <summary>Whether a norm multiplies by one plus its stored weight.</summary>
     public bool NormsAddOne { get; init; }
 
-    /// <summary>Whether embeddings are multiplied by the root of the hidden size.</summary>
+    /// <summary>Whether embeddings are multiplied by the square root of the hidden size.</summary>
     public bool ScalesEmbeddings { get; init; }
 
     public Activation Activation { get; init; }
 
-    /// <summary>What its checkpoints call the parts that all families have.</summary>
+    /// <summary>The names that its checkpoints use for the modules common to all families.</summary>
     public ModuleNames Names { get; init; } = ModuleNames.Usual;
 
     public AttentionKind Attention { get; init; }
 
-    /// <summary>What stands in the place of attention in some of its layers.</summary>
+    /// <summary>The kind of block that replaces attention in some of its layers.</summary>
     public RecurrenceKind Recurrence { get; init; }
 
     /// <summary>Whether each layer multiplies its output by a stored number.</summary>
@@ -92,28 +92,28 @@ public sealed partial record Architecture
     /// <summary>Null for a family without mixtures of experts.</summary>
     public ExpertStyle? Experts { get; init; }
 
-    /// <summary>The <see cref="FactorKeys"/> that it reads, each with its value where it is left out.</summary>
+    /// <summary>The <see cref="FactorKeys"/> that the family reads, each with its default.</summary>
     public IReadOnlyDictionary<string, double?> Factors { get; init; } = ReadOnlyDictionary<string, double?>.Empty;
 
-    /// <summary>Keys that switch on something of this family's own that is not computed here.</summary>
+    /// <summary>Configuration keys that enable features of this family that are not implemented.</summary>
     public IReadOnlyList<string> Unsupported { get; init; } = [];
 }
 
-/// <summary>Whether the models of a family have some parameters.</summary>
+/// <summary>Whether the models of a family have an optional parameter, such as a bias.</summary>
 public enum Presence
 {
     Never,
 
-    /// <summary>Where <c>attention_bias</c> is true.</summary>
+    /// <summary>Only if <c>attention_bias</c> is true.</summary>
     ByKey,
 
     Always,
 }
 
-/// <summary>How the configurations of a family speak of a sliding window.</summary>
+/// <summary>How a family's configuration specifies a sliding window.</summary>
 public enum WindowKeys
 {
-    /// <summary>There is none, whatever the keys say.</summary>
+    /// <summary>No sliding window, regardless of the keys.</summary>
     None,
 
     /// <summary><c>sliding_window</c>, in all layers or those that <c>layer_types</c> names.</summary>
@@ -125,6 +125,6 @@ public enum WindowKeys
     /// </summary>
     Switched,
 
-    /// <summary><c>sliding_window</c>, in the layers that <c>layer_types</c> names, else in all but every so many.</summary>
+    /// <summary><c>sliding_window</c>, in the layers that <c>layer_types</c> names, else in all but every n-th layer.</summary>
     Patterned,
 }

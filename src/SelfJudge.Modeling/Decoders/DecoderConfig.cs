@@ -3,10 +3,10 @@ using SelfJudge.Modeling.Kernels;
 
 namespace SelfJudge.Modeling.Decoders;
 
-/// <summary>The shape of a decoder, in the words of a Hugging Face <c>config.json</c>.</summary>
+/// <summary>The shape of a decoder, in the terms of a Hugging Face <c>config.json</c>.</summary>
 public sealed record DecoderConfig
 {
-    /// <summary>The family that it is of, which decides what its layers have besides.</summary>
+    /// <summary>The model's family, which determines the remaining structure of its layers.</summary>
     public Architecture Architecture { get; init; } = Architecture.Llama;
 
     public required int VocabSize { get; init; }
@@ -21,10 +21,10 @@ public sealed record DecoderConfig
     public double RopeTheta { get; init; } = 10_000;
     public RopeScaling? RopeScaling { get; init; }
 
-    /// <summary>The rotary base of the layers with a window; null where they rotate like the others.</summary>
+    /// <summary>The rotary base of sliding-window layers; null if they use the same base as the others.</summary>
     public double? LocalRopeTheta { get; init; }
 
-    /// <summary>Per layer whether it rotates queries and keys; null where all do.</summary>
+    /// <summary>For each layer, whether it applies rotary embeddings; null if all do.</summary>
     public IReadOnlyList<bool>? RotatedLayers { get; init; }
 
     /// <summary>Null for a model without mixtures of experts.</summary>
@@ -33,30 +33,30 @@ public sealed record DecoderConfig
     /// <summary>Null for a model that has attention in every layer.</summary>
     public RecurrentConfig? Recurrent { get; init; }
 
-    /// <summary>Null for a model all of whose layers have heads of one size, and their own keys and values.</summary>
+    /// <summary>Null if all layers have the same head size and their own keys and values.</summary>
     public KeySharing? Sharing { get; init; }
 
-    /// <summary>The size of the embedding that a token has for each layer; 0 where it has none.</summary>
+    /// <summary>The size of a token's per-layer embedding; 0 if the model has none.</summary>
     public int LayerEmbeddingSize { get; init; }
 
-    /// <summary>Whether it is the text part of a checkpoint that also reads pictures or sound.</summary>
+    /// <summary>Whether this is the text part of a multimodal checkpoint.</summary>
     public bool IsTextPart { get; init; }
 
-    /// <summary>Its numbers by their <see cref="FactorKeys"/>. One that is not there changes nothing.</summary>
+    /// <summary>Scale factors and caps, indexed by <see cref="FactorKeys"/>. A missing entry has no effect.</summary>
     public IReadOnlyDictionary<string, double> Factors { get; init; } = ReadOnlyDictionary<string, double>.Empty;
 
-    /// <summary>Whether projections have the biases that their family leaves to <c>attention_bias</c>.</summary>
+    /// <summary>Whether projections have the biases that <c>attention_bias</c> controls in this family.</summary>
     public bool AttentionBias { get; init; }
 
     public bool TieWordEmbeddings { get; init; }
 
-    /// <summary>How many tokens one attends to, itself and those before it; null where to all.</summary>
+    /// <summary>The number of tokens that a token attends to, including itself; null for no limit.</summary>
     public int? SlidingWindow { get; init; }
 
-    /// <summary>Per layer whether the window holds for it; null where it holds for all.</summary>
+    /// <summary>For each layer, whether it uses the sliding window; null if all do.</summary>
     public IReadOnlyList<bool>? SlidingLayers { get; init; }
 
-    /// <summary>Whether a linear head [1, hidden] reads one number off every hidden state: a reward, or a value.</summary>
+    /// <summary>Whether a linear head [1, hidden] maps every hidden state to one number: a reward or a value.</summary>
     public bool ScalarHead { get; init; }
 
     public int? BosTokenId { get; init; }
@@ -124,21 +124,21 @@ public sealed record DecoderConfig
 public sealed record RopeScaling(string Type, double Factor, double LowFreqFactor = 1, double HighFreqFactor = 4,
     int OriginalMaxPositionEmbeddings = 8192)
 {
-    /// <summary>LongRoPE's divisor of each frequency, for sequences within the original positions.</summary>
+    /// <summary>LongRoPE's divisor of each frequency, for sequences within the original context length.</summary>
     public IReadOnlyList<double>? ShortFactors { get; init; }
 
-    /// <summary>The same for longer sequences.</summary>
+    /// <summary>LongRoPE's divisor of each frequency, for longer sequences.</summary>
     public IReadOnlyList<double>? LongFactors { get; init; }
 
-    /// <summary>YaRN leaves a frequency alone that turns more often than this within the original positions.</summary>
+    /// <summary>YaRN does not scale frequencies that make more rotations than this within the original context length.</summary>
     public double BetaFast { get; init; } = 32;
 
-    /// <summary>It divides one that turns less often than this by the whole factor.</summary>
+    /// <summary>YaRN divides frequencies that make fewer rotations than this by the full factor.</summary>
     public double BetaSlow { get; init; } = 1;
 
     /// <summary>The type <c>proportional</c> keeps this share of the frequencies, the highest ones. The others become 0.</summary>
     public double Share { get; init; } = 1;
 
-    /// <summary>The factor on what is rotated.</summary>
+    /// <summary>The factor applied to the rotated parts of queries and keys.</summary>
     public double Magnitude { get; init; } = 1;
 }

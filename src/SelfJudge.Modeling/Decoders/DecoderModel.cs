@@ -5,13 +5,13 @@ using static TorchSharp.torch;
 namespace SelfJudge.Modeling.Decoders;
 
 /// <summary>
-/// A decoder: an embedding, layers of blocks, a final norm and a head; base weights and, where given, an adapter beside them. The
-/// gradient is written out by hand next to the forward pass: it keeps what it needs and nothing else, adds straight into the gradient
-/// buffer, and leaves no graph of temporaries to the collector. Base weights that are not trained may be bfloat16 or quantized,
-/// and the kernels choose the type of activations; hidden states, gradients and adapters are float32. Shapes: T packed tokens, D hidden
-/// size. All calls happen inside a dispose scope, on one thread at a time per scope.
+/// A decoder: an embedding, layers of blocks, a final norm and a head, with base weights and an optional adapter. The backward pass is
+/// written explicitly next to the forward pass: it keeps only what it needs, adds directly into the gradient buffer, and leaves no graph of
+/// temporaries to the garbage collector. Frozen base weights may be bfloat16 or quantized, and the kernels choose the type of activations;
+/// hidden states, gradients and adapters are float32. Shapes: T packed tokens, D hidden size. All calls happen inside a dispose scope, on
+/// one thread at a time per scope.
 /// </summary>
-/// <param name="positions">The longest sequence, where that is to be other than the configuration's.</param>
+/// <param name="positions">The maximum sequence length, if it differs from the configuration's.</param>
 public sealed class DecoderModel(DecoderWeights weights, LoraAdapter? adapter, IKernels kernels, int? positions = null)
 {
     private readonly int _positions = positions ?? weights.Config.MaxPositionEmbeddings;
@@ -22,8 +22,7 @@ public sealed class DecoderModel(DecoderWeights weights, LoraAdapter? adapter, I
     public DecoderConfig Config => Weights.Config;
     public IKernels Kernels { get; } = kernels;
 
-    /// <summary>The scalar head [1, D]: the adapter's where it brings one, else that of the base weights; null where there is
-    /// none.</summary>
+    /// <summary>The scalar head [1, D]: the adapter's if it has one, else that of the base weights; null if there is none.</summary>
     public Tensor? Score => Adapter?.Score ?? Weights.Score;
 
     /// <summary>What training changes: the adapter where there is one, else all weights.</summary>
@@ -47,8 +46,8 @@ public sealed class DecoderModel(DecoderWeights weights, LoraAdapter? adapter, I
     }
 
     /// <summary>
-    /// The same for some of the rows [rows, D]. Of the others nothing is computed in the last layer but its first product, of which
-    /// the keys and values are needed.
+    /// Hidden states [rows, D] of the selected rows. For the other rows, the last layer computes only its first matrix product, which gives
+    /// their keys and values.
     /// </summary>
     public Tensor HiddenOf(PackedBatch batch, int[] rows) => Hidden(batch, Packed(batch), null, rows);
 
@@ -119,7 +118,7 @@ public sealed class DecoderModel(DecoderWeights weights, LoraAdapter? adapter, I
         return logits;
     }
 
-    /// <summary>The same into memory that is there.</summary>
+    /// <summary>Writes the logits of hidden states into an existing tensor.</summary>
     public void LogitsInto(Tensor logits, Tensor hidden)
     {
         Kernels.LogitsInto(logits, hidden, Weights.Head);
@@ -128,7 +127,7 @@ public sealed class DecoderModel(DecoderWeights weights, LoraAdapter? adapter, I
             Ops.SoftCapInto(logits, cap);
     }
 
-    /// <summary>The derivative of each logit by the head's product, broadcast; null where that is 1.</summary>
+    /// <summary>The derivative of each logit with respect to the head's raw output, broadcast; null if it is 1.</summary>
     public Tensor? LogitsSlope(Tensor logits) =>
         Config.LogitCap is { } cap ? Ops.Affine(Ops.Multiply(logits, logits), -Config.LogitScale / cap / cap, Config.LogitScale)
         : Config.LogitScale != 1 ? Ops.FromArray([Config.LogitScale], logits.device, 1) : null;
@@ -137,8 +136,8 @@ public sealed class DecoderModel(DecoderWeights weights, LoraAdapter? adapter, I
     public Tensor LogitsBackward(Tensor dProduct) => Kernels.TimesBackward(dProduct, Weights.Head);
 
     /// <summary>
-    /// Makes one worker's share of the matrices ready for products with few rows, as generation has them. Until
-    /// <see cref="Release"/> the weights must not change.
+    /// Prepares one worker's share of the matrices for products with few rows, as in generation. The weights must not change until
+    /// <see cref="Release"/>.
     /// </summary>
     public void Prepare(int worker, int workers)
     {
@@ -153,7 +152,7 @@ public sealed class DecoderModel(DecoderWeights weights, LoraAdapter? adapter, I
         }
     }
 
-    /// <summary>Gives back what <see cref="Prepare"/> made. Nothing is left to do where nothing was made.</summary>
+    /// <summary>Frees what <see cref="Prepare"/> allocated, if anything.</summary>
     public void Release()
     {
         foreach (var matrix in Matrices)

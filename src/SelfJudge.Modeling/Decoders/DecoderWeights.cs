@@ -53,7 +53,7 @@ public sealed class DecoderWeights : IDisposable
     /// <summary>Whether some matrices are held quantized: then only an adapter can be trained.</summary>
     public bool IsQuantized => QuantizedBytes > 0;
 
-    /// <summary>Whether they are held in fewer bits than float32: then they can be computed with, and not be trained.</summary>
+    /// <summary>Whether the weights have fewer bits than float32. Such weights can be used, but not trained.</summary>
     public bool IsNarrow => Type != ScalarType.Float32;
 
     /// <summary>[vocab, hidden]</summary>
@@ -102,7 +102,7 @@ public sealed class DecoderWeights : IDisposable
     /// residual stream divided by sqrt(2·layers), norms 1, biases 0. The same seed gives the same weights everywhere.</summary>
     public static DecoderWeights Random(DecoderConfig config, ulong seed) => Random(config, seed, Ops.Cpu, ScalarType.Float32);
 
-    /// <summary>The same on a device, rounded to a type.</summary>
+    /// <summary>Random weights on the given device, rounded to the given type.</summary>
     public static DecoderWeights Random(DecoderConfig config, ulong seed, Device device, ScalarType type)
     {
         var weights = new DecoderWeights(config, device, type);
@@ -132,7 +132,7 @@ public sealed class DecoderWeights : IDisposable
     /// <summary>A zero buffer of the same shape, for gradients.</summary>
     public DecoderWeights NewLike() => new(Config, Buffer.Flat.device, Buffer.Flat.dtype);
 
-    /// <summary>A copy with weights of its own, in another type if one is named.</summary>
+    /// <summary>A deep copy, converted to another type if one is given.</summary>
     public DecoderWeights Clone(ScalarType? type = null)
     {
         var copy = type is { } other ? new DecoderWeights(Config, Buffer.Flat.device, other) : NewLike();
@@ -140,7 +140,7 @@ public sealed class DecoderWeights : IDisposable
         return copy;
     }
 
-    /// <summary>A float32 copy with a scalar head, which is zero where this has none: every score begins at 0.</summary>
+    /// <summary>A float32 copy with a scalar head. A newly added head is zero, so every score starts at 0.</summary>
     public DecoderWeights CloneWithScalarHead() => CloneWithScalarHead(ScalarType.Float32);
 
     internal DecoderWeights CloneWithScalarHead(ScalarType type)

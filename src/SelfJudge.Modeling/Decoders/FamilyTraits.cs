@@ -2,16 +2,16 @@ using SelfJudge.Modeling.Kernels;
 
 namespace SelfJudge.Modeling.Decoders;
 
-/// <summary>What gates a gated MLP.</summary>
+/// <summary>The activation function of a gated MLP.</summary>
 public enum Activation
 {
     Silu,
 
-    /// <summary>GELU in its approximation by tanh.</summary>
+    /// <summary>The tanh approximation of GELU.</summary>
     GeluTanh,
 }
 
-/// <summary>Where a layer has its norms, by their names in a checkpoint; null where it has none.</summary>
+/// <summary>The checkpoint names of a layer's norms, by position; null where there is no norm.</summary>
 public sealed record LayerNorms(string? BeforeAttention, string? AfterAttention, string? BeforeMlp, string? AfterMlp)
 {
     public static LayerNorms Before { get; } = new("input_layernorm", null, "post_attention_layernorm", null);
@@ -45,7 +45,7 @@ public enum RecurrenceKind
     GatedDeltaNet,
 }
 
-/// <summary>What checkpoints call the modules that every family has.</summary>
+/// <summary>The checkpoint names of the modules that every family has.</summary>
 public sealed record ModuleNames
 {
     public static ModuleNames Usual { get; } = new();
@@ -58,17 +58,17 @@ public sealed record ModuleNames
     public string FinalNorm { get; init; } = "norm";
 }
 
-/// <summary>What checkpoints call the projections of a gated MLP. A gate and an up projection of one name are stored fused.</summary>
+/// <summary>The checkpoint names of a gated MLP's projections. Gate and up projections with the same name are stored fused.</summary>
 public sealed record MlpNames(string Gate, string Up, string Down)
 {
     public static MlpNames Usual { get; } = new("gate_proj", "up_proj", "down_proj");
 }
 
-/// <summary>How a family writes its mixtures of experts, and what it means where a key is left out.</summary>
-/// <param name="Path">Of the mixture within a layer.</param>
+/// <summary>How a family stores its mixtures of experts, and the defaults of their configuration keys.</summary>
+/// <param name="Path">The path of the mixture within a layer.</param>
 /// <param name="CountKey">The key that published configurations use for the number of experts.</param>
 /// <param name="DefaultSize">
-/// <c>moe_intermediate_size</c> where it is left out. Null for a family without that key, all of whose layers have experts of
+/// The default of <c>moe_intermediate_size</c>. Null for a family without that key: all its layers have experts of size
 /// <c>intermediate_size</c> with normalized weights.
 /// </param>
 public sealed record ExpertStyle(string Path, MlpNames Names, string CountKey, int DefaultCount, int DefaultPerToken,
@@ -80,17 +80,17 @@ public sealed record ExpertStyle(string Path, MlpNames Names, string CountKey, i
 public sealed record ExpertsConfig(int Count, int PerToken, int IntermediateSize, bool NormalizesWeights, IReadOnlyList<int> DenseLayers);
 
 /// <summary>The recurrent blocks of one model.</summary>
-/// <param name="Layers">Per layer whether it has one in the place of attention.</param>
+/// <param name="Layers">For each layer, whether a recurrent block replaces attention.</param>
 /// <param name="Taps">How many tokens its convolution reads.</param>
-/// <param name="Heads">Those of a Gated DeltaNet; null for a convolution alone.</param>
+/// <param name="Heads">The heads of a Gated DeltaNet; null for a plain convolution.</param>
 public sealed record RecurrentConfig(IReadOnlyList<bool> Layers, int Taps, DeltaHeads? Heads);
 
-/// <summary>What a model with <see cref="AttentionKind.SharedKeys"/> has besides.</summary>
+/// <summary>The additional settings of a model with <see cref="AttentionKind.SharedKeys"/>.</summary>
 /// <param name="GlobalHeadDim">The size of a head in layers without a window.</param>
-/// <param name="GlobalKeyValueHeads">Their key and value heads.</param>
-/// <param name="GlobalKeysAreValues">Whether one projection gives both their keys and their values.</param>
+/// <param name="GlobalKeyValueHeads">The number of key and value heads in layers without a window.</param>
+/// <param name="GlobalKeysAreValues">Whether one projection gives both keys and values in layers without a window.</param>
 /// <param name="Layers">The number of last layers that have no keys and values of their own.</param>
-/// <param name="DoublesMlp">Whether those have an MLP of twice the size.</param>
+/// <param name="DoublesMlp">Whether those last layers have an MLP of twice the size.</param>
 public sealed record KeySharing(int GlobalHeadDim, int GlobalKeyValueHeads, bool GlobalKeysAreValues, int Layers, bool DoublesMlp);
 
 /// <summary>Keys of a configuration whose numbers scale or cap something, for <see cref="Architecture.Factors"/>.</summary>

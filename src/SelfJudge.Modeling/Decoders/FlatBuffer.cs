@@ -35,18 +35,18 @@ public sealed class FlatBuffer : IDisposable
 
     public FlatBuffer NewLike() => new(Layout, Flat.device, Flat.dtype);
 
-    /// <summary>Whether it can be read and written in place.</summary>
+    /// <summary>Whether the buffer is float32 in host memory, and so can be read and written in place.</summary>
     public bool IsHostFloat32 => Flat.device_type == TorchSharp.DeviceType.CPU && Flat.dtype == ScalarType.Float32;
 
     /// <summary>A view of one parameter that lives as long as the buffer.</summary>
     public Tensor View(string name) => View(Layout[name].Offset, Layout[name].Shape);
 
-    /// <summary>A view of parameters that follow each other, as one matrix of <paramref name="rows"/> rows, or one vector, from the first
-    /// of them on.</summary>
+    /// <summary>A view of consecutive parameters, starting at the named one, as one matrix of <paramref name="rows"/> rows or as one
+    /// vector.</summary>
     public Tensor View(string first, long rows) => View(Layout[first].Offset, [rows, .. Layout[first].Shape[1..]]);
 
-    /// <summary>Sets elements of a parameter from <paramref name="first"/> on, as float32 in host memory: in place, or by way of a block
-    /// where the buffer is elsewhere or of another type.</summary>
+    /// <summary>Sets elements of a parameter from <paramref name="first"/> on. The callback writes float32 in host memory: in place, or
+    /// into a temporary block if the buffer is on another device or has another type.</summary>
     public void Fill(Parameter parameter, long first, long count, FillBlock fill)
     {
         using var scope = Ops.Scope();
@@ -62,7 +62,7 @@ public sealed class FlatBuffer : IDisposable
     }
 
     /// <summary>Every parameter, copied to managed memory.</summary>
-    /// <param name="into">An earlier copy, whose arrays are written over and returned; null for new ones.</param>
+    /// <param name="into">An earlier copy whose arrays are overwritten and returned; null allocates new ones.</param>
     public IReadOnlyList<NamedArray> ToArrays(IReadOnlyList<NamedArray>? into = null)
     {
         using var scope = Ops.Scope();
@@ -88,7 +88,7 @@ public sealed class FlatBuffer : IDisposable
         }
     }
 
-    /// <summary>The bytes of all elements in their order, as float32, in parts of at most so many elements.</summary>
+    /// <summary>All elements in order as float32 bytes, split into parts of at most <paramref name="elements"/> elements.</summary>
     public IReadOnlyList<byte[]> ToBytes(int elements = PartSize)
     {
         var parts = new List<byte[]>();
@@ -101,8 +101,8 @@ public sealed class FlatBuffer : IDisposable
         return parts;
     }
 
-    /// <summary>Sets all elements from what <see cref="ToBytes"/> gave of a buffer of the same layout.</summary>
-    /// <exception cref="InvalidDataException">It is more or less than the buffer holds.</exception>
+    /// <summary>Sets all elements from the result of <see cref="ToBytes"/> on a buffer of the same layout.</summary>
+    /// <exception cref="InvalidDataException">The total size differs from the buffer's.</exception>
     public void CopyFrom(IReadOnlyList<byte[]> parts)
     {
         if (parts.Sum(p => (long)p.Length) / sizeof(float) is var given && given != Layout.Size)

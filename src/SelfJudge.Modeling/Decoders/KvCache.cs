@@ -25,22 +25,22 @@ public sealed class KvCache(DecoderConfig config, Device device, IKernels kernel
     private readonly List<int> _users = []; // by block
     private readonly PriorityQueue<int, int> _freeBlocks = new();
 
-    /// <summary>Blocks that memory is allocated for.</summary>
+    /// <summary>The number of allocated blocks.</summary>
     public int Blocks => _users.Count;
 
     /// <summary>The cache allocates ahead of its need, but not beyond this many blocks.</summary>
     public long ExpectedBlocks { get; set; } = long.MaxValue;
 
-    /// <summary>Whether it takes so much memory that it should not be kept while nothing is generated.</summary>
+    /// <summary>Whether the cache is so large that it should be freed when generation is idle.</summary>
     public bool IsLarge => BytesOf(config, Blocks, BlockTokens) >= LargeBytes;
 
-    /// <summary>The bytes of sequences that hold so many tokens each: twice the key and value width of every layer.</summary>
+    /// <summary>The bytes of all layers' keys and values for a number of sequences, each with the given token capacity.</summary>
     public static long BytesOf(DecoderConfig config, long slots, long capacity) =>
         2L * sizeof(float) * config.AttentionLayers.Sum(layer => (long)config.HeadsOf(layer).KeyValueWidth) * slots * capacity;
 
     /// <summary>
-    /// The blocks that the samples of a prompt share, and those that each takes besides if it reaches its limit. A recurrent state counts
-    /// as the blocks that would take as much memory.
+    /// The number of blocks that a prompt's samples share, and the number that each sample adds if it reaches its token limit. A recurrent
+    /// state counts as the equivalent number of blocks.
     /// </summary>
     public static (int Shared, int Own) BlocksOf(DecoderConfig config, int prompt, int newTokens) => (prompt / BlockTokens,
         BlocksFor((int)Math.Min(config.MaxPositionEmbeddings, (long)prompt + newTokens)) - prompt / BlockTokens + StateBlocks(config));
@@ -50,7 +50,7 @@ public sealed class KvCache(DecoderConfig config, Device device, IKernels kernel
     /// <summary>How many tokens a slot holds.</summary>
     public int Length(int slot) => _slots[slot].Length;
 
-    /// <summary>Takes empty slots.</summary>
+    /// <summary>Reserves empty slots.</summary>
     public int[] Take(int count)
     {
         var slots = new int[count];
@@ -74,7 +74,7 @@ public sealed class KvCache(DecoderConfig config, Device device, IKernels kernel
         _freeSlots.Push(slot);
     }
 
-    /// <summary>Gives empty slots what another holds. Full blocks are shared; the last one, which each goes on in, is copied.</summary>
+    /// <summary>Forks a slot into empty slots. Full blocks are shared; the last block, which each slot extends, is copied.</summary>
     public void Fork(int source, int[] targets)
     {
         var (blocks, length) = _slots[source];

@@ -6,26 +6,25 @@ using static TorchSharp.torch;
 
 namespace SelfJudge.Modeling.Decoders;
 
-/// <summary>The shape of a low-rank adapter (Hu et al. 2021), in PEFT's words.</summary>
-/// <param name="TargetModules">Which projections: their names in the model, whole (<c>model.layers.0.mlp.up_proj</c>), or their ends
-/// (<c>mlp.up_proj</c>, or any of <see cref="Projection.Modules"/>).</param>
+/// <summary>The shape of a low-rank adapter (Hu et al. 2021), in PEFT's terms.</summary>
+/// <param name="TargetModules">The projections to adapt, by full name (<c>model.layers.0.mlp.up_proj</c>) or by suffix (<c>mlp.up_proj</c>,
+/// or any of <see cref="Projection.Modules"/>).</param>
 /// <param name="RankStabilized">Scale by alpha/sqrt(rank) (rsLoRA) instead of alpha/rank.</param>
-/// <param name="ScalarHead">Whether it brings a scalar head, whole, beside the low-rank matrices.</param>
+/// <param name="ScalarHead">Whether the adapter includes a full scalar head besides the low-rank matrices.</param>
 public sealed record LoraConfig(int Rank, float Alpha, IReadOnlyList<string> TargetModules, bool RankStabilized = false,
     bool ScalarHead = false)
 {
-    /// <summary>Ranks of modules that have another than <see cref="Rank"/>, by a pattern of their names: the first that matches
-    /// counts.</summary>
+    /// <summary>Overrides of <see cref="Rank"/>, by module name pattern. The first match applies.</summary>
     public IReadOnlyDictionary<string, int>? RankPattern { get; init; }
 
-    /// <summary>The same for <see cref="Alpha"/>.</summary>
+    /// <summary>Overrides of <see cref="Alpha"/>, by module name pattern. The first match applies.</summary>
     public IReadOnlyDictionary<string, float>? AlphaPattern { get; init; }
 
-    /// <summary>Whether it stands on the text part of a multimodal model, under whose names it is written.</summary>
+    /// <summary>Whether the adapter is for the text part of a multimodal model, and is saved under that model's module names.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsOfTextPart { get; init; }
 
-    /// <summary>The value for modules that match no pattern.</summary>
+    /// <summary>The factor of B·A for modules that match no pattern.</summary>
     public float Scale => ScaleBy(Rank, Alpha);
 
     /// <summary>Whether a projection of a layer is adapted.</summary>
@@ -37,8 +36,8 @@ public sealed record LoraConfig(int Rank, float Alpha, IReadOnlyList<string> Tar
         ScaleBy(RankOf(layer, projection), ModulePattern.Find(AlphaPattern, projection.NameIn(layer), Alpha));
 
     /// <summary>
-    /// The adapter that a recipe's targets mean for a model. All seven mean every projection. Otherwise each stands for the family's
-    /// projection in its place, fused or not, and a model with experts is adapted in attention only.
+    /// Resolves a recipe's targets for a model. Naming all seven standard targets selects every projection. Otherwise each maps to the
+    /// family's corresponding projection, fused or not, and a model with experts is adapted in attention only.
     /// </summary>
     public LoraConfig For(DecoderConfig model)
     {
@@ -95,7 +94,7 @@ public sealed class LoraAdapter : IDisposable
     public LoraConfig Config { get; }
     public FlatBuffer Buffer { get; }
 
-    /// <summary>The scalar head [1, hidden], where the adapter brings one.</summary>
+    /// <summary>The scalar head [1, hidden], if the adapter has one.</summary>
     public Tensor? Score { get; }
 
     /// <summary>All adapted projections.</summary>
@@ -118,7 +117,7 @@ public sealed class LoraAdapter : IDisposable
         return adapter;
     }
 
-    /// <summary>A copy with matrices of its own.</summary>
+    /// <summary>A deep copy.</summary>
     public LoraAdapter Clone()
     {
         var copy = NewLike();
@@ -144,7 +143,7 @@ public sealed class LoraPart
 
     public Projection Projection { get; }
 
-    /// <summary>By what B·A is multiplied.</summary>
+    /// <summary>The factor of B·A.</summary>
     public float Scale { get; }
     public WeightMatrix A { get; }
     public WeightMatrix B { get; }

@@ -17,17 +17,17 @@ public sealed class PackedBatch
     /// <summary>[T]</summary>
     public int[] Tokens { get; }
 
-    /// <summary>[T] Place of each token in its sequence.</summary>
+    /// <summary>[T] The position of each token in its sequence.</summary>
     public int[] Positions { get; }
 
     /// <summary>[sequences + 1] Where each sequence begins; the last entry is T.</summary>
     public int[] Offsets { get; }
 
-    /// <summary>[sequences] With how many tokens of the sequence before it each begins, which are not packed again; null where all are
-    /// packed whole.</summary>
+    /// <summary>[sequences] The number of leading tokens that each sequence shares with the previous one, which are not packed again; null
+    /// if all sequences are packed in full.</summary>
     public int[]? Shared { get; }
 
-    /// <summary>What a cache has of the sequences and is given of them; null without one.</summary>
+    /// <summary>The tokens that the batch reads from and writes to a prefix cache; null without a cache.</summary>
     public PackedPrefixes? Prefixes { get; }
 
     public int Sequences => Offsets.Length - 1;
@@ -54,8 +54,8 @@ public sealed class PackedBatch
     }
 
     /// <summary>
-    /// Packs sequences without what they share: sequence i is the first <paramref name="shared"/>[i] tokens of sequence i − 1, what a
-    /// cache has of it after them, and then <paramref name="parts"/>[i].
+    /// Packs sequences without their shared prefixes. Sequence i consists of the first <paramref name="shared"/>[i] tokens of sequence i −
+    /// 1, then any further cached tokens, then <paramref name="parts"/>[i].
     /// </summary>
     public static PackedBatch Sharing(IReadOnlyList<ReadOnlyMemory<int>> parts, int[] shared, PackedPrefixes? prefixes = null)
     {

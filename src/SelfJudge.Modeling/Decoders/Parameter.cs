@@ -1,9 +1,9 @@
 namespace SelfJudge.Modeling.Decoders;
 
-/// <summary>What a parameter is for. Initialisation and weight decay go by it.</summary>
+/// <summary>The role of a parameter, which determines its initialisation and weight decay.</summary>
 public enum ParameterRole
 {
-    /// <summary>The rows that tokens become; where the two are tied, the output's too.</summary>
+    /// <summary>The token embeddings; also the output matrix if the two are tied.</summary>
     Embedding,
 
     /// <summary>A projection that reads the residual stream.</summary>
@@ -15,16 +15,16 @@ public enum ParameterRole
     /// <summary>The weight of an RMSNorm.</summary>
     Norm,
 
-    /// <summary>What is added to a projection's product.</summary>
+    /// <summary>The bias of a projection.</summary>
     Bias,
 
-    /// <summary>The logits of the words.</summary>
+    /// <summary>The output matrix, which gives the vocabulary's logits.</summary>
     Head,
 
-    /// <summary>One number of every hidden state.</summary>
+    /// <summary>A head that maps each hidden state to one number.</summary>
     ScalarHead,
 
-    /// <summary>An adapter's A, which reads what the projection reads.</summary>
+    /// <summary>An adapter's A, which has the same input as the projection.</summary>
     AdapterDown,
 
     /// <summary>An adapter's B, whose product is added to the projection's.</summary>

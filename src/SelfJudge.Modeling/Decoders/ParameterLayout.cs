@@ -64,7 +64,7 @@ public sealed class ParameterLayout
         return layout;
     }
 
-    /// <summary>The stretches of the buffer to which weight decay applies, neighbours merged.</summary>
+    /// <summary>The ranges of the buffer to which weight decay applies. Adjacent ranges are merged.</summary>
     public IReadOnlyList<(long Start, long Length)> DecayRanges()
     {
         var ranges = new List<(long Start, long Length)>();

@@ -6,9 +6,9 @@ using static TorchSharp.torch;
 namespace SelfJudge.Modeling.Decoders;
 
 /// <summary>
-/// Keys and values of sequences that models of one shape have read or written, so that a sequence that begins like an earlier one is
-/// computed from where it departs from it. Each token has a place, found by the place of the token before it. When room is needed, the
-/// tokens that were used longest ago are dropped. Valid while the weights are.
+/// Caches the keys and values of sequences that models of one shape have read or generated, so that a prefix shared with an earlier
+/// sequence is not computed again. Each token has a place (an index in the cache), looked up by the place of the previous token. The least
+/// recently used tokens are evicted when room is needed. Entries are valid until the weights change.
 /// </summary>
 public sealed class PrefixCache : IDisposable
 {
@@ -26,8 +26,8 @@ public sealed class PrefixCache : IDisposable
     private readonly Tensor[] _layers;
     private long _now;
 
-    /// <param name="maxBytes">Memory for keys and values; it is taken as it fills.</param>
-    /// <exception cref="ArgumentException">The model has recurrent blocks, which cannot go on from keys and values.</exception>
+    /// <param name="maxBytes">The memory limit for keys and values. Memory is allocated as the cache fills.</param>
+    /// <exception cref="ArgumentException">The model has recurrent blocks, which cannot resume from keys and values.</exception>
     public PrefixCache(DecoderConfig config, long maxBytes)
     {
         if (config.Recurrent is not null)
@@ -38,18 +38,18 @@ public sealed class PrefixCache : IDisposable
             Ops.Keep(Ops.Empty(Ops.Cpu, ScalarType.Float32, Capacity, 2 * config.HeadsOf(layer).KeyValueWidth)))];
     }
 
-    /// <summary>Tokens that there is room for.</summary>
+    /// <summary>The maximum number of tokens.</summary>
     public int Capacity { get; }
 
-    /// <summary>Tokens that are held, or will be when what was placed last is computed.</summary>
+    /// <summary>The number of cached tokens, including those that are placed but not yet computed.</summary>
     public int Count => _places.Count;
 
     /// <summary>[tokens, 2·key and value width] The keys and values of a layer.</summary>
     internal Tensor Layer(int index) => _layers[index];
 
     /// <summary>
-    /// Where the keys and values of sequences are, and where those are to be put that are not there yet: in the sequences' own
-    /// order. They are to be computed before the cache is used again; if that fails, the cache is to be cleared.
+    /// Finds the cached tokens of each sequence and assigns places to the rest; results are in input order. The caller must compute the new
+    /// tokens before using the cache again, and must clear the cache if that fails.
     /// </summary>
     public CachedPrefix[] Place(IReadOnlyList<ReadOnlyMemory<int>> sequences, PrefixOrder order) => Place(Start, sequences, order);
 
@@ -192,17 +192,17 @@ public sealed class PrefixCache : IDisposable
     private readonly record struct Entry(int Before, int Token, int Position, long Placed, long Used);
 }
 
-/// <summary>What a <see cref="PrefixCache"/> has of a sequence.</summary>
-/// <param name="Held">The number of its first tokens that need not be computed; never all.</param>
-/// <param name="Places">Of every token, where its keys and values are or are to be put; −1 is nowhere.</param>
+/// <summary>The result of looking up a sequence in a <see cref="PrefixCache"/>.</summary>
+/// <param name="Held">The number of leading tokens that need not be computed; always less than the sequence's length.</param>
+/// <param name="Places">For each token, the place of its keys and values in the cache; −1 if it has none.</param>
 public sealed record CachedPrefix(int Held, int[] Places);
 
-/// <summary>A cache and what it has of each of some sequences.</summary>
+/// <summary>A cache and its lookup result for each sequence.</summary>
 public sealed record CachedPrefixes(PrefixCache Cache, IReadOnlyList<CachedPrefix> Of);
 
-/// <summary>What the sequences of a packed batch take from a cache, and what they put there.</summary>
-/// <param name="Offsets">[sequences + 1] Where in <paramref name="Held"/> each sequence's begin.</param>
-/// <param name="Held">Places of tokens between those that a sequence shares with the one before it and its own.</param>
+/// <summary>The tokens that the sequences of a packed batch read from a cache and write to it.</summary>
+/// <param name="Offsets">[sequences + 1] The start of each sequence's entries in <paramref name="Held"/>.</param>
+/// <param name="Held">The places of the cached tokens between a sequence's shared prefix and its packed tokens.</param>
 /// <param name="Computed">Packed rows whose keys and values are put into the cache.</param>
-/// <param name="Places">Where they are put.</param>
+/// <param name="Places">The place in the cache for each of those rows.</param>
 public sealed record PackedPrefixes(PrefixCache Cache, int[] Offsets, int[] Held, int[] Computed, int[] Places);

@@ -1,8 +1,8 @@
 namespace SelfJudge.Modeling.Decoders;
 
 /// <summary>
-/// Sequences in the order of their tokens, in which those that begin alike follow each other: what any two have in
-/// common, all between them have too.
+/// Sequences sorted by their tokens, so that those with a common prefix are adjacent: a prefix that two sequences share is shared by all
+/// sequences between them.
 /// </summary>
 public sealed class PrefixOrder
 {
@@ -21,22 +21,22 @@ public sealed class PrefixOrder
 
     public int Count => Items.Length;
 
-    /// <summary>Which of the given sequences is at each place; of identical ones the earlier is first.</summary>
+    /// <summary>The input index of each sequence, in sorted order. Identical sequences keep their input order.</summary>
     public int[] Items { get; }
 
-    /// <summary>Tokens of the sequence at each place.</summary>
+    /// <summary>The length of each sequence in tokens, in sorted order.</summary>
     public int[] Lengths { get; }
 
-    /// <summary>With how many tokens of the one before it each begins.</summary>
+    /// <summary>For each sequence, the number of leading tokens that it shares with the previous one.</summary>
     public int[] Shared { get; }
 
-    /// <summary>How many of its first tokens each has from a cache.</summary>
+    /// <summary>For each sequence, the number of leading tokens that come from a cache.</summary>
     public int[] Held { get; }
 
-    /// <summary>The same order of sequences of which a cache has something.</summary>
+    /// <summary>The same order, with each sequence's number of cached tokens filled in.</summary>
     public PrefixOrder With(IReadOnlyList<CachedPrefix> prefixes) => new(this, Array.ConvertAll(Items, i => prefixes[i].Held));
 
-    /// <summary>Tokens to compute of the sequence at a place, by itself or after the one before it.</summary>
+    /// <summary>The number of tokens to compute for the sequence at a sorted index, either alone or after the previous sequence.</summary>
     public int Computed(int place, bool alone) => Lengths[place] - (alone ? Held[place] : Math.Max(Held[place], Shared[place]));
 
     private static int Compare(ReadOnlySpan<int> a, ReadOnlySpan<int> b)

@@ -16,13 +16,13 @@ public sealed record Projection(string Module, string Block, int Start, int Outp
     /// <summary>Its name in the model.</summary>
     public string NameIn(int layer) => TensorNames.Module(layer, this);
 
-    /// <summary>Whether a target means the projection of a name: that name, or the end of it from a dot on.</summary>
+    /// <summary>Whether a target matches a projection's name, either in full or as a suffix that follows a dot.</summary>
     public static bool Means(string target, string name) =>
         name.EndsWith(target, StringComparison.Ordinal) && (name.Length == target.Length || name[name.Length - target.Length - 1] == '.');
 
     public bool IsNamed(int layer, string target) => Means(target, NameIn(layer));
 
-    /// <summary>The projections that an adapter can stand beside, each name once, as the first layer that has it has it.</summary>
+    /// <summary>The projections that can be adapted. Each name appears once, with its shape in the first layer that has it.</summary>
     public static IReadOnlyList<Projection> All(DecoderConfig config) =>
         [.. InLayers(config).Select(found => found.Projection).DistinctBy(projection => projection.Module)];
 

@@ -6,8 +6,8 @@ namespace SelfJudge.Modeling.Decoders;
 /// <summary>Rotary frequencies θ^(−2i/d), i in 0..d/2, after the scaling that a checkpoint names.</summary>
 public static class RotaryFrequencies
 {
-    /// <summary>Those of the layers without frequencies of their own.</summary>
-    /// <param name="isLong">Whether they are for sequences beyond the model's positions, which LongRoPE rotates differently.</param>
+    /// <summary>The frequencies of all layers that have no local rotary base.</summary>
+    /// <param name="isLong">Whether sequences exceed the model's context length, for which LongRoPE has other factors.</param>
     public static double[] Compute(DecoderConfig config, bool isLong = false)
     {
         var frequencies = Plain(config.Sharing?.GlobalHeadDim ?? config.RotaryDim, config.RopeTheta);

@@ -1,8 +1,8 @@
 namespace SelfJudge.Modeling.Decoders;
 
 /// <summary>
-/// Whole sequences of which the last token is read, packed so that nothing is computed twice: each is packed from where
-/// it departs from the one before it in <see cref="PrefixOrder"/> and from what a cache has of it, and identical ones are there once.
+/// Sequences packed for reading their last tokens, so that nothing is computed twice. Each omits its cached tokens and the prefix that it
+/// shares with its predecessor in <see cref="PrefixOrder"/>. Identical sequences are packed once.
 /// </summary>
 public sealed class SharedBatch
 {
@@ -44,9 +44,9 @@ public sealed class SharedBatch
 
     public PackedBatch Batch { get; }
 
-    /// <summary>The row of the last token of every sequence that differs from the others.</summary>
+    /// <summary>The row of the last token of each distinct sequence.</summary>
     public int[] LastRows { get; }
 
-    /// <summary>Which of <see cref="LastRows"/> is that of each given sequence.</summary>
+    /// <summary>For each input sequence, its index in <see cref="LastRows"/>.</summary>
     public int[] Readings { get; }
 }

@@ -2,7 +2,7 @@ using static TorchSharp.torch;
 
 namespace SelfJudge.Modeling.Decoders;
 
-/// <summary>What a forward pass keeps for its backward pass. Its tensors belong to the dispose scope of the pass.</summary>
+/// <summary>The activations that a forward pass keeps for its backward pass. The tensors belong to the dispose scope of the pass.</summary>
 /// <param name="checkpointing">Keep only what enters each layer; the backward pass computes the rest again (Chen et al. 2016).</param>
 public sealed class Tape(PackedBatch batch, bool checkpointing = false)
 {

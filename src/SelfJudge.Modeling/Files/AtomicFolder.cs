@@ -2,15 +2,15 @@ using System.Runtime.InteropServices;
 
 namespace SelfJudge.Modeling.Files;
 
-/// <summary>Folders and files that exist whole or not at all, whatever interrupts their writing.</summary>
+/// <summary>Writes folders and files atomically: an interrupted write never leaves a partial result in their place.</summary>
 public static class AtomicFolder
 {
     private const string TemporaryPrefix = ".writing-";
     private const int FileBuffer = 1 << 16, DeleteAttempts = 10;
 
     /// <summary>
-    /// Creates <paramref name="folder"/> with the files that <paramref name="write"/> puts into a temporary folder beside
-    /// it, and has it on disk when the call returns. What stood at its place before is replaced in one rename of each.
+    /// Lets <paramref name="write"/> fill a temporary folder, flushes it to disk and renames it to <paramref name="folder"/>. An existing
+    /// folder is first renamed out of the way, and then deleted.
     /// </summary>
     public static void Write(string folder, Action<string> write)
     {
@@ -50,8 +50,8 @@ public static class AtomicFolder
         WriteFile(path, file => file.Write(System.Text.Encoding.UTF8.GetBytes(content)));
 
     /// <summary>
-    /// Creates a file with what <paramref name="write"/> puts into it, and has it on disk when the call returns. What stood
-    /// at its place before is replaced in one rename.
+    /// Creates a file with the content that <paramref name="write"/> produces, and flushes it to disk before returning. An existing file is
+    /// replaced in one rename.
     /// </summary>
     public static void WriteFile(string path, Action<FileStream> write)
     {
@@ -85,8 +85,8 @@ public static class AtomicFolder
             File.Delete(left);
     }
 
-    /// <summary>Deletes a folder into which another process may still write that has lost the run and does not know it yet: it finds the
-    /// folder no more, where it would else put new files among those that are being deleted.</summary>
+    /// <summary>Renames a folder and then deletes it. A process that has lost the run without knowing it yet may still be writing there;
+    /// the rename keeps it from adding files during the deletion.</summary>
     public static void Delete(string folder)
     {
         var removed = Path.Combine(Path.GetDirectoryName(Path.GetFullPath(folder))!, TemporaryPrefix + Path.GetRandomFileName());
@@ -110,7 +110,7 @@ public static class AtomicFolder
             }
     }
 
-    /// <summary>Whether a path is of what an interrupted write left.</summary>
+    /// <summary>Whether a path names a temporary file or folder, such as an interrupted write leaves.</summary>
     public static bool IsTemporary(string path) => Path.GetFileName(path).StartsWith(TemporaryPrefix, StringComparison.Ordinal);
 
     // Processes on several machines, which may have the same number, can write the same file at once.

@@ -6,11 +6,10 @@ namespace SelfJudge.Modeling.Gguf;
 /// <summary>Writes a model as one GGUF file for llama.cpp, a block of a tensor at a time.</summary>
 public static class GgufExport
 {
-    /// <summary>The file then exists whole or not at all.</summary>
+    /// <summary>Writes the file atomically.</summary>
     /// <param name="model">The model folder.</param>
     /// <param name="adapter">The folder of an adapter, which is merged into the weights; or null.</param>
-    /// <exception cref="InvalidDataException">A folder is damaged, or llama.cpp would compute something else than the model
-    /// does.</exception>
+    /// <exception cref="InvalidDataException">A folder is damaged, or llama.cpp would compute different results from the model.</exception>
     public static void Write(string model, string? adapter, GgufType type, string target)
     {
         ModelFolder.CheckSeal(model);
@@ -44,7 +43,7 @@ public static class GgufExport
         AtomicFolder.WriteFile(target, file => GgufFile.Write(file, keys, [.. tensors.Select(t => (t, TypeOf(t, type)))]));
     }
 
-    /// <summary>What a model's folder says and its GGUF file cannot, a sentence each.</summary>
+    /// <summary>Describes the settings of a model folder that a GGUF file cannot hold, one sentence each.</summary>
     /// <exception cref="InvalidDataException">The folder is damaged.</exception>
     public static IEnumerable<string> Losses(string model)
     {

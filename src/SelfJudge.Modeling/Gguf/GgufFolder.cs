@@ -5,7 +5,7 @@ using SelfJudge.Modeling.Files;
 
 namespace SelfJudge.Modeling.Gguf;
 
-/// <summary>Makes a GGUF file a model folder: a link to the file, beside the configuration and the tokenizer that its keys give.</summary>
+/// <summary>Wraps a GGUF file in a model folder: a link to it, plus a configuration and a tokenizer built from its metadata.</summary>
 public static class GgufFolder
 {
     public const string Extension = ".gguf";
@@ -14,7 +14,7 @@ public static class GgufFolder
     internal const string JudgeKey = "selfjudge.judge";
 
     /// <summary>The file's folder in the user's local application data. It is written if it is missing or the file has changed.</summary>
-    /// <exception cref="InvalidDataException">The file is damaged, or has what is not supported.</exception>
+    /// <exception cref="InvalidDataException">The file is damaged or uses an unsupported feature.</exception>
     public static string Of(string file)
     {
         file = Path.GetFullPath(file);

@@ -1,8 +1,8 @@
 namespace SelfJudge.Modeling.Hosting;
 
 /// <summary>
-/// Tells a device that hangs from one that is slow, by a look at it every second. Time is counted in looks: a process that was frozen, or
-/// had no processor, has not looked either.
+/// Distinguishes a hung device from a slow one by polling it every second. Time is counted in polls, so time during which the process was
+/// frozen or had no CPU does not count.
 /// </summary>
 public sealed class DevicePulse
 {
@@ -14,16 +14,16 @@ public sealed class DevicePulse
     private HostTotals? _before; // when the models that are loaded came
     private int _longest;
 
-    /// <summary>For how many looks there has been work and no progress.</summary>
+    /// <summary>The number of consecutive polls that found work but no progress.</summary>
     public int Still { get; private set; }
 
-    /// <summary>Whether the device has stood still for half as long as it may.</summary>
+    /// <summary>Whether the device has been stalled for at least half of the allowed time.</summary>
     public bool IsInDoubt { get; private set; }
 
-    /// <summary>Whether it is not to be expected that the device goes on.</summary>
+    /// <summary>Whether the device has failed, or has been stalled for all of the allowed time.</summary>
     public bool Hangs { get; private set; }
 
-    /// <summary>Takes note of what the device is doing now.</summary>
+    /// <summary>Records one poll of the device's status.</summary>
     public void Look(HostStatus now)
     {
         if (_last is null || !now.Models.SequenceEqual(_last.Models))

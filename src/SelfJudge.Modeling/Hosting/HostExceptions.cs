@@ -9,6 +9,6 @@ public sealed class HostBusyException(string host, int capacity)
 public sealed class UnknownModelException(string host, string model)
     : InvalidOperationException($"model host {host} has no model '{model}'; load it first");
 
-/// <summary>Some members of a cohort never came.</summary>
+/// <summary>Some members of a cohort did not arrive in time.</summary>
 public sealed class CohortIncompleteException(string key, int arrived, int size, TimeSpan waited)
     : TimeoutException($"only {arrived} of the {size} requests of cohort '{key}' arrived within {waited.TotalSeconds:0} s");

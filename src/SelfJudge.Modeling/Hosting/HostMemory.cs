@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 
 namespace SelfJudge.Modeling.Hosting;
 
-/// <summary>A host's memory did not suffice for a piece of work. The host goes on; the message says what to lower.</summary>
+/// <summary>A host ran out of memory for a piece of work. The host keeps running; the message says which setting to lower.</summary>
 public sealed class HostMemoryException(string message, Exception? inner = null) : Exception(message, inner);
 
 /// <summary>Failures for want of memory, as their callers are to hear of them.</summary>

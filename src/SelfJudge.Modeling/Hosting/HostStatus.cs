@@ -11,10 +11,10 @@ public sealed record HostStatus(int QueueLength, DateTimeOffset? BusySince, Date
     /// <summary>The kind of work in the running pass; null if the host is idle.</summary>
     public WorkKind? Work { get; init; }
 
-    /// <summary>Changes as long as the device gets on, within a batch too.</summary>
+    /// <summary>A counter that changes whenever the device makes progress, even within a batch.</summary>
     public long Progress { get; init; }
 
-    /// <summary>The error after which the device computes nothing more; null while there has been none.</summary>
+    /// <summary>The error that has made the device unusable; null if there is none.</summary>
     public string? Failure { get; init; }
 }
 
@@ -22,7 +22,7 @@ public sealed record HostStatus(int QueueLength, DateTimeOffset? BusySince, Date
 public sealed record HostTotals(long SampledTokens, long JudgedPrompts, long JudgedTokens, long TrainedTokens, double SamplingSeconds,
     double JudgingSeconds, double TrainingSeconds)
 {
-    /// <summary>What was spent on work of a kind; of other work nothing is counted.</summary>
+    /// <summary>The seconds spent on a kind of work. Work of the kind Other is not counted.</summary>
     public double SecondsOf(WorkKind kind) => kind switch
     {
         WorkKind.Sampling => SamplingSeconds,
@@ -32,5 +32,5 @@ public sealed record HostTotals(long SampledTokens, long JudgedPrompts, long Jud
     };
 }
 
-/// <summary>What a device spends its time on. Other is what takes no model forward, such as to load one.</summary>
+/// <summary>The kinds of work on a device. Other is work without a forward pass, such as loading a model.</summary>
 public enum WorkKind { Sampling, Judging, Training, Other }

@@ -20,29 +20,29 @@ public interface IModelHost
 
     HostStatus Status { get; }
 
-    /// <summary>What it computes on: <c>cpu</c>, or <c>cuda:N</c>; and, where it rounds activations, that it does.</summary>
+    /// <summary>The device, <c>cpu</c> or <c>cuda:N</c>, with a note if the host rounds activations.</summary>
     string Device { get; }
 
     /// <summary>Workers among which batches are divided.</summary>
     int Workers { get; }
 
-    /// <summary>Whether it samples in eight bits, and so with other log-probabilities than it trains with.</summary>
+    /// <summary>Whether the host samples in eight bits, so that log-probabilities differ between sampling and training.</summary>
     bool SamplesInEightBits => false;
 
     /// <summary>Loads a model under an id, or does nothing where the id is loaded already.</summary>
     Task LoadAsync(string model, ModelSource source, CancellationToken cancellation);
 
-    /// <summary>Frees a model. Weights that another model's adapter stands on stay until that is freed too.</summary>
+    /// <summary>Frees a model. Base weights that another model's adapter uses stay loaded until that model is freed too.</summary>
     Task UnloadAsync(string model);
 
     /// <summary>The tokenizer and templates of a loaded model: text is turned into ids by the caller.</summary>
     /// <exception cref="UnknownModelException">No model of that id is loaded.</exception>
     PromptEncoder EncoderOf(string model);
 
-    /// <summary>What a loaded model is.</summary>
+    /// <summary>Describes a loaded model.</summary>
     ModelDescription DescriptionOf(string model);
 
-    /// <summary>How many optimizer steps of the training that is open made the model what it is; 0 where none is.</summary>
+    /// <summary>The number of optimizer steps that the open training has applied to the model; 0 if no training is open.</summary>
     long VersionOf(string model);
 
     /// <summary>Samples a prompt once per seed.</summary>
@@ -68,40 +68,40 @@ public interface IModelHost
         return readings;
     }
 
-    /// <summary>The scalar head's reading at the last token of each sequence: a reward model's rewards.</summary>
+    /// <summary>The scalar head's output at the last token of each sequence: a reward model's rewards.</summary>
     /// <exception cref="ArgumentException">The model has no scalar head.</exception>
     Task<double[]> RewardsAsync(string model, IReadOnlyList<ResponseSequence> sequences, Cohort? cohort, CancellationToken cancellation);
 
-    /// <summary>Samples a prompt once, and hands each token on as it is drawn.</summary>
-    /// <param name="prompt">With one seed.</param>
+    /// <summary>Samples a prompt once, and yields each token as it is drawn.</summary>
+    /// <param name="prompt">The prompt, with exactly one seed.</param>
     IAsyncEnumerable<int> StreamAsync(string model, SamplePrompt prompt, CancellationToken cancellation);
 
-    /// <summary>log π(response | prompt) of each sequence, summed over the response's tokens, in nats. Sequences may be longer than the
-    /// model's positions: rotary positions go on.</summary>
+    /// <summary>log π(response | prompt) of each sequence, summed over the response's tokens, in nats. Sequences may exceed the model's
+    /// context length: rotary positions are extrapolated.</summary>
     Task<double[]> LogProbsAsync(string model, IReadOnlyList<ResponseSequence> sequences, CancellationToken cancellation);
 
-    /// <summary>Makes a model to be trained, and what trains it.</summary>
+    /// <summary>Creates a model to train, and returns its trainer.</summary>
     Task<IPolicyTraining> OpenTrainingAsync(TrainingSpec spec, CancellationToken cancellation);
 
-    /// <summary>Makes the model that another host trains, without training it: its weights come by <see cref="SetWeightsAsync"/>, and until
-    /// they have come its version is −1.</summary>
+    /// <summary>Creates a replica of a model that another host trains. Its version is −1 until its weights arrive through
+    /// <see cref="SetWeightsAsync"/>.</summary>
     Task ReplicateAsync(TrainingSpec spec, CancellationToken cancellation);
 
-    /// <summary>What training changes of a model, as it stands behind all that was asked of the host before.</summary>
+    /// <summary>A model's trainable weights, after all earlier requests to the host have finished.</summary>
     Task<TrainedWeights> WeightsAsync(string model);
 
-    /// <summary>Gives a replica the weights of the model that it stands for.</summary>
-    /// <exception cref="InvalidDataException">They are of another shape.</exception>
+    /// <summary>Sets a replica's weights to those of the model in training.</summary>
+    /// <exception cref="InvalidDataException">The weights have a different shape.</exception>
     Task SetWeightsAsync(string model, TrainedWeights weights);
 
-    /// <summary>What some pairs of a step add to its gradient, computed on a replica of the model that another host trains.</summary>
-    /// <param name="stepPairs">Pairs of the whole step.</param>
+    /// <summary>The contribution of some pairs to a step's gradient, computed on a replica of the model that another host trains.</summary>
+    /// <param name="stepPairs">The number of pairs in the whole step.</param>
     /// <param name="weights">The <see cref="TrainedWeights.Hash"/> of the model in training.</param>
     /// <exception cref="InvalidOperationException">The replica has other weights.</exception>
     Task<ShardGradient> GradientAsync(string model, IReadOnlyList<PreferencePair> pairs, int stepPairs, string weights);
 
     /// <summary>Writes a model: base weights as a Hugging Face folder, an adapter as a PEFT folder.</summary>
-    /// <param name="baseModelName">What an adapter says that it stands on.</param>
-    /// <param name="origin">What the model card says of where the model comes from, in Markdown.</param>
+    /// <param name="baseModelName">The base model name that an adapter's configuration records.</param>
+    /// <param name="origin">The model's origin for its model card, in Markdown.</param>
     Task SaveAsync(string model, string folder, string baseModelName, string origin = "");
 }

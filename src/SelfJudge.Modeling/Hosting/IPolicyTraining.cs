@@ -7,26 +7,26 @@ using SelfJudge.Preferences.Losses;
 
 namespace SelfJudge.Modeling.Hosting;
 
-/// <summary>A model in training. One at a time trains it; sampling from it goes on between steps, never during one.</summary>
+/// <summary>A model in training, with one trainer at a time. Sampling from it runs between steps, never during one.</summary>
 public interface IPolicyTraining : IAsyncDisposable
 {
     /// <summary>The id under which the trained model samples.</summary>
     string Policy { get; }
 
-    /// <summary>One step on an objective. Only a training that was opened with them has a reference and a scalar head.</summary>
+    /// <summary>One step on an objective. A reference model and a scalar head exist only if training was opened with them.</summary>
     /// <exception cref="InvalidOperationException">The objective needs one of them, and there is none.</exception>
     /// <exception cref="ArithmeticException">A loss, gradient or rate is not finite; that update was not made.</exception>
     Task<StepReport> StepAsync(Objective objective, double learningRate);
 
-    /// <summary>What a shard of a step's pairs adds to its gradient. When all shards are there, <see cref="StepAsync"/> makes the
+    /// <summary>Computes one shard's contribution to a step's gradient. Once all shards are done, <see cref="StepAsync"/> makes the
     /// update.</summary>
     Task<ShardGradient> GradientAsync(PreferenceObjective shard);
 
     /// <summary>A copy of everything that training has changed.</summary>
-    /// <param name="into">An earlier copy that is needed no longer: its arrays are written over and taken for the new one.</param>
+    /// <param name="into">An earlier copy that is no longer needed. Its arrays are overwritten and reused.</param>
     Task<TrainingSnapshot> SnapshotAsync(TrainingSnapshot? into = null);
 
-    /// <summary>Puts a copy back. It must be of the same shape.</summary>
+    /// <summary>Restores a snapshot, which must have the same shape.</summary>
     Task RestoreAsync(TrainingSnapshot snapshot);
 }
 
@@ -40,16 +40,16 @@ public sealed record TrainingSpec(string Policy, string From, string? Reference,
 {
     public ScalarHead Head { get; init; } = ScalarHead.None;
 
-    /// <summary>What a replica minimises that computes a part of a step's gradient.</summary>
+    /// <summary>The loss that a replica uses to compute its part of a step's gradient.</summary>
     public PreferenceLoss Loss { get; init; } = new();
 
     /// <summary>Whether a GPU unloads <see cref="From"/> once it has copied all weights from it.</summary>
     public bool UnloadsStart { get; init; }
 }
 
-/// <summary>What training changes of a model: its adapter where it has one, else all of it.</summary>
-/// <param name="Version">Optimizer steps that it has behind it.</param>
-/// <param name="Parts">The bytes of all parameters in their order, as float32, each part no larger than a message may be.</param>
+/// <summary>A model's trainable weights: its adapter if it has one, else all weights.</summary>
+/// <param name="Version">The number of optimizer steps applied so far.</param>
+/// <param name="Parts">All parameters in order as float32 bytes, split into parts that each fit in a message.</param>
 public sealed record TrainedWeights(long Version, IReadOnlyList<byte[]> Parts)
 {
     /// <summary>A hash that tells two hosts whether they have the same weights.</summary>

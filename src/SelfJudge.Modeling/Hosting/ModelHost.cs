@@ -199,7 +199,7 @@ public sealed class ModelHost : IModelHost, IDisposable
             return new PreferenceObjective(pairs, spec.Loss) { StepPairs = stepPairs }.Gradient(passes);
         });
 
-    /// <summary>Ends what is running, refuses what is waiting, and frees every model.</summary>
+    /// <summary>Ends running work, rejects waiting requests, and frees every model.</summary>
     public void Dispose()
     {
         lock (_gate)

@@ -5,8 +5,7 @@ using SelfJudge.Modeling.Tensors;
 
 namespace SelfJudge.Modeling.Hosting;
 
-/// <summary>The type in which base weights are held that are not trained. What is trained is float32, and its optimizer's state
-/// too.</summary>
+/// <summary>The type of frozen base weights. Trained weights and the optimizer's state are float32.</summary>
 public enum WeightDtype
 {
     /// <summary>float32 on a processor, bfloat16 on a GPU.</summary>
@@ -19,11 +18,11 @@ public enum WeightDtype
     /// <summary>Half the memory; weights of other types are rounded when they are read.</summary>
     BFloat16,
 
-    /// <summary>bfloat16 on a processor, and what is multiplied by such weights is rounded to it: results are some 3e-3 off.</summary>
+    /// <summary>bfloat16 on a CPU, with activations also rounded to bfloat16 in products. Results are off by about 3e-3.</summary>
     Rounded,
 
 #pragma warning disable CA1720 // The name that users write.
-    /// <summary>bfloat16 on a processor, with a copy in eight bits by which sampling and judging multiply. Training stays exact.</summary>
+    /// <summary>bfloat16 on a CPU, plus an eight-bit copy for sampling and judging. Training stays exact.</summary>
     Int8,
 #pragma warning restore CA1720
 }
@@ -31,16 +30,16 @@ public enum WeightDtype
 /// <summary>The help text of <see cref="WeightDtype"/>.</summary>
 public static class WeightDtypes
 {
-    /// <summary>For the help of an option.</summary>
+    /// <summary>The help text of a command-line option that selects the type.</summary>
     public const string Meaning = "The type of frozen weights. auto keeps the file's type on a CPU, which computes in float32, "
         + "and is bfloat16 on a GPU. rounded also rounds "
         + "activations to bfloat16: it needs a CPU with avx512_bf16, is faster, and changes results by about 3e-3. int8 samples and judges "
         + "in eight bits on a CPU with AVX2, which is faster and changes results slightly; training stays exact.";
 
-    /// <summary>What is said wherever results come from rounded products.</summary>
+    /// <summary>The note shown with results that come from rounded products.</summary>
     public const string Rounding = "activations rounded to bfloat16 in products (some 3e-3 off)";
 
-    /// <summary>What is said wherever results come from products that are not exact; null for the other types.</summary>
+    /// <summary>The note shown with results of a type whose products are inexact; null for the other types.</summary>
     public static string? NoteOn(WeightDtype dtype) => dtype switch
     {
         WeightDtype.Rounded => Rounding,
@@ -48,14 +47,14 @@ public static class WeightDtypes
         _ => null,
     };
 
-    /// <summary>What to tell someone whose card has no bfloat16; null if it has, or if they asked for float32.</summary>
+    /// <summary>A warning for a GPU without bfloat16; null if the GPU supports it, or if float32 was requested.</summary>
     public static string? WarningFor(WeightDtype dtype, string device) =>
         dtype == WeightDtype.Float32 || CudaCard.Of(device) is not { HasBFloat16: false } card ? null
         : $"{device} ({card.Name}) has no bfloat16, so " + (dtype == WeightDtype.Auto
             ? "weights are held in float32; --dtype bfloat16 halves their memory, but is slow" : "it will be slow; try --dtype float32");
 
-    /// <summary>The type of a name as options have it.</summary>
-    /// <exception cref="DeviceException">The device cannot compute with it.</exception>
+    /// <summary>Parses a type's name as given in an option, and checks it against the device.</summary>
+    /// <exception cref="DeviceException">The device does not support the type.</exception>
     public static WeightDtype Resolve(string name, string device)
     {
         var dtype = Enum.Parse<WeightDtype>(name, ignoreCase: true);
@@ -106,18 +105,18 @@ public sealed record ModelHostOptions
     /// <summary>Workers among which a batch is divided on a CPU: its cores. A GPU has one.</summary>
     public int Workers { get; init; } = Environment.ProcessorCount;
 
-    /// <summary>Requests that may wait; one more is refused.</summary>
+    /// <summary>The maximum number of waiting requests; further requests are rejected.</summary>
     public int QueueCapacity { get; init; } = 8192;
 
     /// <summary>
-    /// Packed tokens that a worker passes forward at once where no gradient is kept. On a CPU by default so many that what a layer makes
-    /// of them stays in the processor's caches; a GPU is kept busy by more.
+    /// The maximum number of packed tokens in a worker's forward pass without gradients. On a CPU, the default keeps a layer's activations
+    /// in the processor's caches; on a GPU it is larger, to keep the device busy.
     /// </summary>
     public int MaxForwardTokens { get => field > 0 ? field : Device == TorchDevices.Cpu ? 1024 : 8192; init; }
 
     /// <summary>
-    /// Memory on a CPU for keys and values of earlier sequences, from which those that begin alike go on. Unless it is set, a host that
-    /// trains nothing takes more: enough for 32,768 tokens, within an eighth of the free memory.
+    /// The memory on a CPU for caching the keys and values of earlier sequences' prefixes. If it is not set, a host that does not train
+    /// uses more than the default: enough for 32,768 tokens, up to an eighth of the free memory.
     /// </summary>
     public long PrefixCacheBytes { get => _prefixCacheBytes ?? 64 << 20; init => _prefixCacheBytes = value; }
 
@@ -126,21 +125,21 @@ public sealed record ModelHostOptions
 
     internal bool StatesPrefixCacheBytes => _prefixCacheBytes is not null;
 
-    /// <summary>Memory for the keys and values of all that is generated at once. Null is half of what is free when generation
-    /// begins; on a GPU, half of what the models leave.</summary>
+    /// <summary>The memory for the keys and values of all running generations. Null means half of the memory that is free when generation
+    /// begins; on a GPU, half of what the models leave free.</summary>
     public long? KeyValueCacheBytes { get; init; }
 
     /// <summary>Sequences that a worker generates at once.</summary>
     public int MaxActiveSequences { get; init; } = 512;
 
-    /// <summary>Tokens by which running generations advance before other requests get their turn; fewer where they are slow.</summary>
+    /// <summary>The number of tokens that running generations advance before other requests get a turn; fewer if they are slow.</summary>
     public int SliceTokens { get; init; } = 8;
 
     /// <summary>The sampling speed of a simulated device, in tokens a second. The host waits after its work to match it. This shows how
     /// a cluster of such devices would do. Null where nothing is simulated.</summary>
     public double? SimulatedSpeed { get; init; }
 
-    /// <summary>Tokens a second that it would train on, likewise.</summary>
+    /// <summary>The training speed of a simulated device, in tokens a second.</summary>
     public double? SimulatedTrainingSpeed { get; init; }
 
     /// <summary>How long an idle host waits for further requests after the first, so that they form one batch.</summary>

@@ -2,11 +2,11 @@ using static TorchSharp.torch;
 
 namespace SelfJudge.Modeling.Kernels;
 
-/// <summary>How attention heads lie in a row of the fused projection [q heads | k heads | v heads].</summary>
+/// <summary>The layout of attention heads in a row of the fused projection [q heads | k heads | v heads].</summary>
 /// <param name="Heads">Query heads.</param>
 /// <param name="KeyValueHeads">Key and value heads; a divisor of <paramref name="Heads"/> (grouped-query attention).</param>
 /// <param name="HeadDim">Elements of a head.</param>
-/// <param name="Window">How many tokens one attends to, itself and those before it (a sliding window); null is all of them.</param>
+/// <param name="Window">The sliding window: how many tokens a token attends to, including itself; null for no limit.</param>
 public readonly record struct HeadLayout(int Heads, int KeyValueHeads, int HeadDim, int? Window = null)
 {
     public int QueryWidth => Heads * HeadDim;
@@ -23,20 +23,19 @@ public readonly record struct HeadLayout(int Heads, int KeyValueHeads, int HeadD
 }
 
 /// <summary>
-/// The parts of a decoder layer, forward and backward. Sequences are packed: the rows of
-/// all sequences follow each other without padding, and offsets [sequences + 1] say where each begins.
-/// T is the number of packed rows, D the model's width. Ids, positions, offsets and places in a cache are checked against
-/// what they index: memory outside of a tensor is never read, an <see cref="ArgumentException"/> says what was wrong.
+/// The operations of a decoder layer, forward and backward. Sequences are packed: their rows follow each other without padding, and offsets
+/// [sequences + 1] say where each begins. T is the number of packed rows, D the model's width. Ids, positions, offsets and cache places are
+/// bounds-checked, so memory outside a tensor is never read; an <see cref="ArgumentException"/> reports the invalid index.
 /// </summary>
 public interface IKernels
 {
-    /// <summary>Whether they are written for a GPU: every call is costly, and large batches are cheap.</summary>
+    /// <summary>Whether the kernels are written for a GPU, where every call is costly and large batches are cheap.</summary>
     bool AreForGpu => false;
 
     /// <summary>The type of the activations of a model whose base weights are of this type.</summary>
     ScalarType ActivationType(ScalarType weights) => ScalarType.Float32;
 
-    /// <summary>The kernels for one pass of one batch. They may keep in <paramref name="tensors"/> what all its layers need.</summary>
+    /// <summary>The kernels for one pass of one batch. They may cache data for all layers in <paramref name="tensors"/>.</summary>
     IKernels ForPass(PassTensors tensors) => this;
 
     /// <summary>Embedding rows [T, D] of the token ids.</summary>
@@ -45,8 +44,8 @@ public interface IKernels
     /// <summary>Adds the rows of <paramref name="dOut"/> [T, D] to the gradient rows of their tokens.</summary>
     void EmbedBackward(int[] ids, Tensor dOut, Tensor dTable);
 
-    /// <summary>Makes a matrix ready for products with few rows; what that takes is given back by <see cref="WeightMatrix.Release"/>. Where
-    /// nothing can be gained, nothing is made.</summary>
+    /// <summary>Prepares a matrix for products with few rows, if that makes them faster. <see cref="WeightMatrix.Release"/> frees the
+    /// prepared copy.</summary>
     void Prepare(WeightMatrix matrix);
 
     /// <summary>x·Wᵀ [T, outputs], plus <paramref name="residual"/> where given, in the type of x.</summary>
@@ -70,8 +69,8 @@ public interface IKernels
     /// <summary>dBias ← dBias + the sum of the rows of <paramref name="dY"/>, the gradient of <see cref="AddBias"/>.</summary>
     void AddBiasGradient(Tensor dBias, Tensor dY);
 
-    /// <summary>result ← hidden·Wᵀ [T, vocabulary] in float32 on every device: rounded to fewer bits, neighbouring logits would lie an
-    /// eighth apart.</summary>
+    /// <summary>result ← hidden·Wᵀ [T, vocabulary], in float32 on every device. With fewer bits, logits would be rounded to steps of one
+    /// eighth.</summary>
     void LogitsInto(Tensor result, Tensor hidden, WeightMatrix head);
 
     /// <summary>x / sqrt(mean(x²) + eps) · weight, row by row.</summary>
@@ -82,16 +81,16 @@ public interface IKernels
     void RmsNormBackward(Tensor dOut, Tensor x, Tensor weight, float eps, Tensor dX, Tensor? dWeight);
 
     /// <summary>
-    /// Norms the query and key heads of every row in place as <see cref="RmsNorm"/> does a row, by weights [head dim] of the
-    /// queries and of the keys.
+    /// Applies <see cref="RmsNorm"/> in place to each query and key head of every row, with separate weights [head dim] for queries and
+    /// keys.
     /// </summary>
     void NormHeads(Tensor qkv, HeadLayout heads, Tensor queryWeight, Tensor keyWeight, float eps);
 
     /// <summary>
-    /// Makes of the gradient of <see cref="NormHeads"/>' results that of what it was given, in place, and adds those of the weights
-    /// where they are trained.
+    /// Turns the gradient of the output of <see cref="NormHeads"/> into that of its input, in place. Also adds the gradients of the weights
+    /// if they are trained.
     /// </summary>
-    /// <param name="unnormed">[T, query and key width] The queries and keys that it was given.</param>
+    /// <param name="unnormed">[T, query and key width] The queries and keys before normalization.</param>
     void NormHeadsBackward(
         Tensor dQkv, Tensor unnormed, HeadLayout heads, Tensor queryWeight, Tensor keyWeight, float eps, Tensor? dQueryWeight,
             Tensor? dKeyWeight);
@@ -101,16 +100,16 @@ public interface IKernels
     void Rotate(Tensor qkv, HeadLayout heads, int[] positions, RotaryTable table, bool inverse = false);
 
     /// <summary>
-    /// Causal attention within each sequence, over its last <see cref="HeadLayout.Window"/> tokens where there is a window. With
-    /// <paramref name="shared"/>, sequence i begins with the first shared[i] tokens of sequence i − 1, whose rows are not there again;
-    /// with <paramref name="held"/>, tokens follow whose keys and values are held, and then its rows. Returns the heads' outputs
-    /// [T, Heads·HeadDim] and what the gradient needs besides, which on a CPU is the log-sum-exp of every row's scores [T, Heads]; with
-    /// <paramref name="rows"/>, those of these rows alone.
+    /// Causal attention within each sequence, over its last <see cref="HeadLayout.Window"/> tokens if there is a window. With
+    /// <paramref name="shared"/>, sequence i begins with the first shared[i] tokens of sequence i − 1, whose rows are not repeated. With
+    /// <paramref name="held"/>, cached tokens come next, and then the sequence's own rows. Returns the heads' outputs [T, Heads·HeadDim]
+    /// and the data that the backward pass needs, which on a CPU is the log-sum-exp of every row's scores [T, Heads]. With
+    /// <paramref name="rows"/>, the results cover only those rows.
     /// </summary>
     (Tensor Out, Tensor Kept) Attend(
         Tensor qkv, HeadLayout heads, int[] offsets, int[]? shared = null, HeldRows? held = null, int[]? rows = null);
 
-    /// <summary>The gradient [T, RowWidth] of <see cref="Attend"/> with respect to <paramref name="qkv"/>, where nothing is held.</summary>
+    /// <summary>The gradient [T, RowWidth] of <see cref="Attend"/> with respect to <paramref name="qkv"/>, without cached tokens.</summary>
     Tensor AttendBackward(Tensor dOut, Tensor qkv, Tensor @out, Tensor kept, HeadLayout heads, int[] offsets, int[]? shared = null);
 
     /// <summary>Appends the keys and values of the packed rows to the cache and attends to all that it holds of each sequence, or to
@@ -121,7 +120,7 @@ public interface IKernels
     /// <summary>Copies a block of the cache into others.</summary>
     void CopyBlock(CachedLayer cache, int source, int[] targets);
 
-    /// <summary>Copies keys and values of packed rows into places of <paramref name="target"/>, which is as in
+    /// <summary>Copies keys and values of packed rows to the given places of <paramref name="target"/>, which is laid out as in
     /// <see cref="HeldRows"/>.</summary>
     void CopyKeysValues(Tensor qkv, HeadLayout heads, int[] rows, Tensor target, int[] places);
 
@@ -140,7 +139,7 @@ public interface IKernels
     /// <summary>log softmax(logits)[row, targets[row]] of every row.</summary>
     float[] TargetLogProbs(Tensor logits, int[] targets);
 
-    /// <summary>softmax(logits)[rows[i], tokens[i]]. The logits may be written over.</summary>
+    /// <summary>softmax(logits)[rows[i], tokens[i]]. The logits may be overwritten.</summary>
     float[] Probabilities(Tensor logits, int[] rows, int[] tokens);
 
     /// <summary>Replaces logits by the gradient of Σ coefficients[row] · log softmax(logits)[row, targets[row]]. Returns what
@@ -160,13 +159,13 @@ internal static class Gelu
     public const float A = 1.5957691216f, B = A * 0.044715f; // A = 2·√(2/π)
 }
 
-/// <summary>The numbers of one AdamW update.</summary>
+/// <summary>The settings of one AdamW update.</summary>
 /// <param name="GradientScale">Factor on the gradient: 1, or what brings its norm to the clipping limit.</param>
 /// <param name="DecayRanges">Where weight decay applies, as (start, length) in the flat buffer: matrices, not norms and biases.</param>
 public sealed record AdamWStep(long Step, float LearningRate, float Beta1, float Beta2, float Epsilon, float WeightDecay,
     float GradientScale, IReadOnlyList<(long Start, long Length)> DecayRanges)
 {
-    /// <summary>The update of a stretch of the flat buffers alone.</summary>
+    /// <summary>The same update, restricted to a range of the flat buffers.</summary>
     public AdamWStep Within(long start, long length) => this with
     {
         DecayRanges = [.. from range in DecayRanges
@@ -184,10 +183,10 @@ public sealed record CachedLayer(Tensor Keys, Tensor Values)
     public const int BlockTokens = 32;
 }
 
-/// <summary>Tokens of which an earlier pass has left keys, rotated, and values.</summary>
+/// <summary>Cached tokens, whose rotated keys and values come from an earlier pass.</summary>
 /// <param name="KeysValues">[tokens, 2·key and value width] The keys of all heads, then their values.</param>
-/// <param name="Offsets">[sequences + 1] Where in <paramref name="Rows"/> those of each sequence begin.</param>
-/// <param name="Rows">Which of the tokens they are, in the order of the sequence.</param>
+/// <param name="Offsets">[sequences + 1] The start of each sequence's entries in <paramref name="Rows"/>.</param>
+/// <param name="Rows">The row of each cached token in the keys and values, in sequence order.</param>
 public sealed record HeldRows(Tensor KeysValues, int[] Offsets, int[] Rows)
 {
     /// <summary>How many of a sequence's tokens are held.</summary>

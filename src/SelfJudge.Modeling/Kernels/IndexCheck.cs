@@ -4,8 +4,8 @@ using Tensor = TorchSharp.torch.Tensor;
 namespace SelfJudge.Modeling.Kernels;
 
 /// <summary>
-/// Looks at what kernels index with before they do: native memory does not say where it ends. A pass over a batch's
-/// indices costs nothing beside the batch.
+/// Checks indices before kernels use them, because native memory has no bounds checks. The cost is negligible compared with computing the
+/// batch.
 /// </summary>
 public static class IndexCheck
 {
@@ -20,24 +20,24 @@ public static class IndexCheck
         return null;
     }
 
-    /// <summary>Every index names one of <paramref name="count"/> rows.</summary>
-    /// <exception cref="ArgumentException">One does not.</exception>
+    /// <summary>Checks that every index refers to one of <paramref name="count"/> rows.</summary>
+    /// <exception cref="ArgumentException">An index is out of range.</exception>
     public static void Rows(ReadOnlySpan<int> indices, long count, string what)
     {
         if (FirstOutside(indices, count) is { } outside)
             throw new ArgumentException($"{what} {outside} is not among the {count} that there are");
     }
 
-    /// <summary>Two counts that have to be the same.</summary>
-    /// <exception cref="ArgumentException">They are not.</exception>
+    /// <summary>Checks that two counts are equal.</summary>
+    /// <exception cref="ArgumentException">The counts differ.</exception>
     public static void Same(long count, long expected, string what)
     {
         if (count != expected)
             throw new ArgumentException($"{what}: {count}, where {expected} are needed");
     }
 
-    /// <summary>What norms of heads index: rows of queries, keys and values, and an element of both weights for each of a head.</summary>
-    /// <exception cref="ArgumentException">They are not there.</exception>
+    /// <summary>Checks the inputs of head norms: the row width matches the heads, and each weight has one head's size.</summary>
+    /// <exception cref="ArgumentException">A size is wrong.</exception>
     public static void HeadNorms(Tensor qkv, HeadLayout heads, params ReadOnlySpan<Tensor?> weights)
     {
         Same(qkv.size(1), heads.RowWidth, "columns of queries, keys and values");
@@ -45,8 +45,8 @@ public static class IndexCheck
             Same(weight?.NumberOfElements ?? heads.HeadDim, heads.HeadDim, "elements of the norm of heads");
     }
 
-    /// <summary>What <see cref="IKernels.Rotate"/> indexes: a position for every row, in the table.</summary>
-    /// <exception cref="ArgumentException">It is not there.</exception>
+    /// <summary>Checks the inputs of <see cref="IKernels.Rotate"/>: every row has a position within the table.</summary>
+    /// <exception cref="ArgumentException">A size is wrong, or a position is out of range.</exception>
     public static void Rotation(Tensor qkv, HeadLayout heads, int[] positions, RotaryTable table)
     {
         Same(qkv.size(1), heads.RowWidth, "columns of queries, keys and values");
@@ -56,10 +56,10 @@ public static class IndexCheck
     }
 
     /// <summary>
-    /// What attention over packed rows indexes: offsets divide the rows into sequences, what is held and what is asked for is there,
-    /// and of no sequence is the working memory more than can be addressed.
+    /// Checks the inputs of attention over packed rows: the offsets divide the rows into sequences, cached and requested rows exist, and
+    /// each sequence's working memory is small enough to address.
     /// </summary>
-    /// <exception cref="ArgumentException">They do not, or it is not.</exception>
+    /// <exception cref="ArgumentException">A check fails.</exception>
     public static void Attention(Tensor qkv, HeadLayout heads, int[] offsets, int[]? shared = null, HeldRows? held = null,
         int[]? rows = null)
     {
@@ -78,8 +78,8 @@ public static class IndexCheck
             Rows(rows, qkv.size(0), "row");
     }
 
-    /// <summary>What attention to a cache indexes besides: blocks that are there, with room for the rows.</summary>
-    /// <exception cref="ArgumentException">They are not.</exception>
+    /// <summary>Checks the inputs of cached attention, including that the blocks exist and have room for the new rows.</summary>
+    /// <exception cref="ArgumentException">A check fails.</exception>
     public static void CachedAttention(Tensor qkv, HeadLayout heads, int[] offsets, int[][] blocks, int[] lengths, CachedLayer cache)
     {
         Attention(qkv, heads, offsets);
@@ -98,16 +98,16 @@ public static class IndexCheck
         }
     }
 
-    /// <summary>What copying a block indexes: blocks that are there.</summary>
-    /// <exception cref="ArgumentException">They are not.</exception>
+    /// <summary>Checks that the source and target blocks of a copy exist.</summary>
+    /// <exception cref="ArgumentException">A size is wrong, or a block is out of range.</exception>
     public static void CopiedBlock(CachedLayer cache, int source, int[] targets)
     {
         Same(cache.Values.NumberOfElements, cache.Keys.NumberOfElements, "elements of the cache's values");
         Rows([source, .. targets], cache.Keys.size(0), "block");
     }
 
-    /// <summary>What copying keys and values indexes: rows that are there, and a place for each.</summary>
-    /// <exception cref="ArgumentException">They are not.</exception>
+    /// <summary>Checks a copy of keys and values: every row exists and has a place in the target.</summary>
+    /// <exception cref="ArgumentException">A size is wrong, or a row or place is out of range.</exception>
     public static void CopiedKeysValues(Tensor qkv, HeadLayout heads, int[] rows, Tensor target, int[] places)
     {
         Same(qkv.size(1), heads.RowWidth, "columns of queries, keys and values");
@@ -117,16 +117,16 @@ public static class IndexCheck
         Rows(places, target.size(0), "place");
     }
 
-    /// <summary>A target among the columns for every row of logits.</summary>
-    /// <exception cref="ArgumentException">There is not.</exception>
+    /// <summary>Checks that every row of logits has a target within the vocabulary.</summary>
+    /// <exception cref="ArgumentException">The number of targets is wrong, or a target is out of range.</exception>
     public static void Targets(Tensor logits, int[] targets)
     {
         Same(targets.Length, logits.size(0), "targets");
         Rows(targets, logits.size(1), "target token");
     }
 
-    /// <summary>Elements of the logits, each by its row and its token.</summary>
-    /// <exception cref="ArgumentException">They are not there.</exception>
+    /// <summary>Checks that each pair of a row and a token refers to an element of the logits.</summary>
+    /// <exception cref="ArgumentException">The counts differ, or a row or token is out of range.</exception>
     public static void Elements(Tensor logits, int[] rows, int[] tokens)
     {
         Same(tokens.Length, rows.Length, "tokens");
@@ -134,8 +134,8 @@ public static class IndexCheck
         Rows(tokens, logits.size(1), "token");
     }
 
-    /// <summary>What an optimizer's update indexes: buffers of one length, and stretches of it.</summary>
-    /// <exception cref="ArgumentException">They are not.</exception>
+    /// <summary>Checks the inputs of an optimizer update: the buffers have equal lengths and contain the decay ranges.</summary>
+    /// <exception cref="ArgumentException">The lengths differ, or a range is out of bounds.</exception>
     public static void Update(Tensor weights, Tensor gradient, Tensor mean, Tensor variance, AdamWStep step)
     {
         Same(gradient.NumberOfElements, weights.NumberOfElements, "elements of the gradient");

@@ -20,7 +20,7 @@ internal interface IQuantizedWeights
     Tensor Backward(Tensor dY);
 }
 
-/// <summary>A matrix W [outputs, inputs] by which activations are multiplied, and what its kernels have made ready for that.</summary>
+/// <summary>A weight matrix W [outputs, inputs], with any copy that the kernels have prepared for faster products.</summary>
 public sealed class WeightMatrix
 {
     private readonly Tensor? _weight;

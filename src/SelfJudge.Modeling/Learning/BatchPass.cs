@@ -5,8 +5,7 @@ using static TorchSharp.torch;
 namespace SelfJudge.Modeling.Learning;
 
 /// <summary>
-/// What a worker does with the models for one packed batch. Its tensors live in the dispose scope that the trainer opens
-/// around it.
+/// A worker's forward and backward operations on one packed batch. Its tensors live in the dispose scope that the trainer opens around it.
 /// </summary>
 public sealed class BatchPass
 {
@@ -41,7 +40,7 @@ public sealed class BatchPass
 
     private GradientBuffer Gradient => _gradient ?? throw new InvalidOperationException("the batch is only read: gradients are of updates");
 
-    /// <summary>log π_ref of every response token, in nats. Nothing of this pass stays in memory: it goes before the policy's.</summary>
+    /// <summary>log π_ref of every response token, in nats. Run it before the policy's pass; it leaves nothing in memory.</summary>
     public float[] Reference(ResponseBatch responses)
     {
         using var scope = Ops.Scope();
@@ -49,7 +48,7 @@ public sealed class BatchPass
         return TokenLogProbs.Forward(model, Tempered(model.Hidden(responses.Batch)), responses.Rows, responses.Targets);
     }
 
-    /// <summary>Passes a batch forward through the policy, and keeps what the way back needs where gradients are taken.</summary>
+    /// <summary>Runs the policy's forward pass on a batch. If gradients are needed, keeps the activations for the backward pass.</summary>
     public void Forward(PackedBatch batch)
     {
         _tape = _gradient is null ? null : new Tape(batch, _checkpointing);
@@ -68,13 +67,13 @@ public sealed class BatchPass
         return [.. _units.LogProbs];
     }
 
-    /// <summary>The scalar head's reading at each row.</summary>
+    /// <summary>The scalar head's output at each row.</summary>
     public float[] Scalars(int[] rows) => ScalarReadings.Forward(_policy, Hidden, rows);
 
     /// <summary>Adds the gradient of Σ byLogProb[i]·log π(targets[i]) and, where given, Σ byScalar[i]·scalar(rows[i]).</summary>
     /// <returns>The log-probabilities, in nats.</returns>
     /// <exception cref="ArgumentException">There is not one target, and one slope of each kind, for each row.</exception>
-    /// <exception cref="InvalidOperationException">The batch is only read.</exception>
+    /// <exception cref="InvalidOperationException">The pass does not compute gradients.</exception>
     public float[] Backward(int[] rows, int[] targets, float[] byLogProb, float[]? byScalar = null)
     {
         CheckLength(rows, targets, nameof(targets));
@@ -91,7 +90,7 @@ public sealed class BatchPass
 
     /// <summary>Adds the gradient of Σ byScalar[i]·scalar(rows[i]).</summary>
     /// <exception cref="ArgumentException">There is not one slope for each row.</exception>
-    /// <exception cref="InvalidOperationException">The batch is only read.</exception>
+    /// <exception cref="InvalidOperationException">The pass does not compute gradients.</exception>
     public void BackwardScalars(int[] rows, float[] byScalar)
     {
         CheckLength(rows, byScalar, nameof(byScalar));

@@ -8,8 +8,8 @@ namespace SelfJudge.Modeling.Learning;
 /// <summary>Preference examples as training sequences (stage 1: section 3.1).</summary>
 public static class ExampleBuilder
 {
-    /// <summary>dialogue(x) → y⁺: every answer of the assistant is learned, earlier ones included, unless the dialogue's template says
-    /// otherwise, and nothing else. Cut from the left to the model's length.</summary>
+    /// <summary>dialogue(x) → y⁺. Only the assistant's answers are learned, including earlier ones unless the dialogue template says
+    /// otherwise. The sequence is truncated on the left to the model's maximum length.</summary>
     public static SupervisedExample Policy(PromptEncoder encoder, PreferenceExample example)
     {
         // The message that the chosen response was made under (UltraFeedback), unless the dialogue has its own.
@@ -23,9 +23,9 @@ public static class ExampleBuilder
     }
 
     /// <summary>
-    /// template(x, y⁺, y⁻) → A, or swapped template(x, y⁻, y⁺) → B, then the rationale where one is asked for, then the end
-    /// token. Where that is longer than the model takes, what follows the judge token has a quarter of the room for sure,
-    /// or what the prompt leaves, and loses its end.
+    /// template(x, y⁺, y⁻) → A, or swapped template(x, y⁻, y⁺) → B, then the rationale if requested, then the end token. If that is too
+    /// long for the model, the part after the judge token is truncated on the right. It gets a quarter of the maximum length, or more if
+    /// the prompt leaves more.
     /// </summary>
     public static SupervisedExample Judge(PromptEncoder encoder, JudgeTemplate template, PreferenceExample example, bool swapped,
         bool rationale)
@@ -45,8 +45,8 @@ public static class ExampleBuilder
     }
 
     /// <summary>
-    /// The ids of a static pair, for offline learning. Responses end with the end token. Where it is longer than the
-    /// model takes, the prompt loses its beginning, down to half of what the model takes, and a response its end.
+    /// The ids of a static pair, for offline learning. Responses end with the end token. If the pair is too long, the prompt is truncated
+    /// on the left, down to half the maximum length, and the responses on the right.
     /// </summary>
     public static PreferencePair Pair(PromptEncoder encoder, PreferenceExample example)
     {
@@ -63,13 +63,13 @@ public static class ExampleBuilder
             encoder.EncodeAnswered(example.Prompt, new Turn(Role.Assistant, encoder.Beginning(answer)) { ToolJson = calls }, true);
     }
 
-    /// <summary>Whether <see cref="Pair"/> cuts off all in which the two responses differ.</summary>
+    /// <summary>Whether the two responses are identical after <see cref="Pair"/> truncates them.</summary>
     public static bool IsSameOnceCut(PromptEncoder encoder, PreferenceExample example) =>
         // A response keeps half of the model's tokens, and a character takes three at most: most pairs need not be tokenized.
         example.Chosen.AsSpan().CommonPrefixLength(example.Rejected) >= encoder.MaxLength / 8
         && Pair(encoder, example) is var pair && pair.Chosen.AsSpan().SequenceEqual(pair.Rejected);
 
-    /// <summary>A prompt and its response as the policy sampled it, to be learned as it stands.</summary>
+    /// <summary>A training example made of a prompt and a sampled response, both unchanged.</summary>
     public static SupervisedExample Sampled(int[] prompt, int[] response) =>
         new([.. prompt, .. response], [.. Enumerable.Repeat(TokenPart.Context, prompt.Length),
             .. Enumerable.Repeat(TokenPart.Response, response.Length)]);

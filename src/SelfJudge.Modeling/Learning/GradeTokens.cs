@@ -3,7 +3,7 @@ using SelfJudge.Modeling.Tokenizers;
 
 namespace SelfJudge.Modeling.Learning;
 
-/// <summary>What one pass reads off a graded response.</summary>
+/// <summary>The grade and log-probability of a response, read in one pass.</summary>
 /// <param name="Grade">log p(Yes) − log p(No) after the question.</param>
 /// <param name="LogProb">The summed log-probability of <see cref="GradePrompt.Scored"/>.</param>
 public readonly record struct GradeReading(double Grade, double LogProb);

@@ -5,9 +5,9 @@ using SelfJudge.Preferences.Templates;
 
 namespace SelfJudge.Modeling.Learning;
 
-/// <summary>Responses to one prompt whose grades are learned against each other. What they share passes through the model once.</summary>
+/// <summary>Responses to one prompt whose grades are trained against each other. Their shared prefix is computed once.</summary>
 /// <param name="Graded">Each has one <see cref="TokenPart.JudgeToken"/>, at the place where its grade is read.</param>
-/// <param name="Preferences">Which of them is better than which, by index.</param>
+/// <param name="Preferences">Pairs of indices, each of a better and a worse response.</param>
 public sealed record GradedGroup(IReadOnlyList<SupervisedExample> Graded, IReadOnlyList<(int Better, int Worse)> Preferences, int Yes,
     int No)
 {

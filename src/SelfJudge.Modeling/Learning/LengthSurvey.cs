@@ -7,23 +7,23 @@ using SelfJudge.Preferences.Templates;
 namespace SelfJudge.Modeling.Learning;
 
 /// <summary>Lengths of the policy's examples in tokens, before they are cut.</summary>
-/// <param name="Maximum">The longest that a sequence may be.</param>
-/// <param name="Truncated">How many are longer.</param>
-/// <param name="LastAnswerOnly">Of how many, though they have several answers, the dialogue template lets the last one be learned
-/// alone.</param>
+/// <param name="Maximum">The maximum sequence length.</param>
+/// <param name="Truncated">The number of examples that exceed the maximum.</param>
+/// <param name="LastAnswerOnly">The number of examples with several answers where the dialogue template allows learning only the
+/// last.</param>
 public sealed record ExampleLengths(int Count, IReadOnlyDictionary<string, int> Quantiles, int Maximum, int Truncated, int LastAnswerOnly);
 
-/// <summary>Lengths of the judge prompts in tokens, both orders, before they are cut; the judge token comes on top.</summary>
+/// <summary>Lengths of the judge prompts in tokens, in both orders, before truncation and without the judge token.</summary>
 /// <param name="Problem">Why no prompt can be made of this template with this tokenizer.</param>
 public sealed record JudgeLengths(int Count, IReadOnlyDictionary<string, int> Quantiles, int Maximum, int Truncated, JudgeCuts Cut,
     string? Problem);
 
-/// <summary>How many of the prompts that are too long lose text from where; some from more than one place.</summary>
+/// <summary>The number of overlong prompts that lose text from each part. A prompt can count for several parts.</summary>
 public sealed record JudgeCuts(int Context, int ResponseA, int ResponseB);
 
-/// <summary>How long pairs are for a policy and for a judge, and what is cut of them. A text of more than a million characters counts as
-/// one of a million.</summary>
-/// <param name="judging">The judge template; null where nobody judges.</param>
+/// <summary>Measures the lengths of pairs as policy and judge examples, and how they are truncated. A text longer than a million characters
+/// counts as a million characters long.</summary>
+/// <param name="judging">The judge template; null if there is no judge.</param>
 public sealed class LengthSurvey(PromptEncoder encoder, JudgeTemplate? judging)
 {
     private const int MeasuredCharacters = 1_000_000;
@@ -44,7 +44,7 @@ public sealed class LengthSurvey(PromptEncoder encoder, JudgeTemplate? judging)
             null)
         : new(0, new Dictionary<string, int>(), encoder.MaxLength, 0, new JudgeCuts(0, 0, 0), _problem);
 
-    /// <summary>Adds what the policy and the judge learn of a pair, as it comes from a file.</summary>
+    /// <summary>Measures a pair from a data file for the policy and the judge, as far as each would train on it.</summary>
     public void Add(PreferenceExample pair)
     {
         if (pair.Principle is null)
@@ -63,7 +63,7 @@ public sealed class LengthSurvey(PromptEncoder encoder, JudgeTemplate? judging)
             AddJudged(pair);
     }
 
-    /// <summary>Adds what the policy learns of a pair.</summary>
+    /// <summary>Measures a pair as a training example of the policy.</summary>
     public void AddExample(PreferenceExample pair)
     {
         var example = ExampleBuilder.Policy(_whole, Measured(pair));
@@ -74,7 +74,7 @@ public sealed class LengthSurvey(PromptEncoder encoder, JudgeTemplate? judging)
         _truncated += length > encoder.MaxLength ? 1 : 0;
     }
 
-    /// <summary>Adds what the judge template learns of a pair, in both orders.</summary>
+    /// <summary>Measures a pair as a judge prompt, in both orders.</summary>
     public void AddJudged(PreferenceExample pair)
     {
         if (_problem is not null)

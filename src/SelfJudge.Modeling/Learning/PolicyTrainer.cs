@@ -18,7 +18,7 @@ public sealed class PolicyTrainer : IDisposable
     private readonly IReadOnlyList<(long Start, long Length)> _decayRanges;
     private readonly WorkerPool? _hostThreads;
 
-    /// <param name="reference">What objectives compare with; null where none needs it.</param>
+    /// <param name="reference">The reference model; null if no objective needs one.</param>
     public PolicyTrainer(DecoderModel policy, DecoderModel? reference, WorkerPool workers, OptimizerOptions options)
     {
         var isMixed = options.MixedPrecision && policy.Kernels.AreForGpu;
@@ -67,7 +67,7 @@ public sealed class PolicyTrainer : IDisposable
             _policy.Trained.CopyFrom(Trained);
     }
 
-    /// <summary>One step on an objective: an update, or as many as the objective makes of it.</summary>
+    /// <summary>One step on an objective, which makes one or more updates.</summary>
     /// <exception cref="InvalidOperationException">The objective needs a reference or a scalar head, and there is none.</exception>
     /// <exception cref="ArithmeticException">A loss, gradient or rate is not finite; that update was not made.</exception>
     public StepReport Step(Objective objective, double learningRate)

@@ -1,6 +1,6 @@
 namespace SelfJudge.Modeling.Learning;
 
-/// <summary>What a model in training has beside its vocabulary's head.</summary>
+/// <summary>The kind of scalar head that a model in training has besides its vocabulary head.</summary>
 public enum ScalarHead
 {
     None,

@@ -7,7 +7,7 @@ namespace SelfJudge.Modeling.Learning;
 /// <summary>Reads a scalar head, and takes its gradient.</summary>
 public static class ScalarReadings
 {
-    /// <summary>r(x, y): the head's reading at the last token of each sequence.</summary>
+    /// <summary>r(x, y): the head's output at the last token of each sequence.</summary>
     public static double[] Rewards(DecoderModel model, IReadOnlyList<ResponseSequence> sequences, CachedPrefixes? prefixes = null)
     {
         var shared = new SharedBatch([.. sequences.Select(s => (ReadOnlyMemory<int>)s.Ids())], prefixes);
@@ -16,7 +16,7 @@ public static class ScalarReadings
     }
 
     /// <summary>The row of each sequence's last token.</summary>
-    /// <exception cref="ArgumentException">A sequence has none: the row before it is another's.</exception>
+    /// <exception cref="ArgumentException">A sequence is empty, so it has no last row.</exception>
     public static int[] LastRows(PackedBatch batch)
     {
         for (var i = 0; i < batch.Sequences; i++)
@@ -25,14 +25,14 @@ public static class ScalarReadings
         return [.. batch.Offsets.Skip(1).Select(o => o - 1)];
     }
 
-    /// <summary>The head's reading of the hidden states of some rows.</summary>
+    /// <summary>The head's output for the hidden states of the given rows.</summary>
     public static float[] Forward(DecoderModel model, Tensor hidden, int[] rows)
     {
         using var scope = Ops.Scope();
         return Ops.ToArray(Ops.MatMul(Ops.Rows(hidden, Ops.FromArray(rows, hidden.device)), Head(model).t()));
     }
 
-    /// <summary>Adds the gradient of Σ coefficients[i]·reading(rows[i]) to that of the hidden states, and to that of the head.</summary>
+    /// <summary>Adds the gradient of Σ coefficients[i]·output(rows[i]) to the gradients of the hidden states and of the head.</summary>
     public static void BackwardInto(DecoderModel model, Tensor hidden, int[] rows, float[] coefficients, Tensor dHidden, Tensor dHead)
     {
         using var scope = Ops.Scope();

@@ -4,15 +4,15 @@ using SelfJudge.Preferences.Losses;
 
 namespace SelfJudge.Modeling.Learning;
 
-/// <summary>What came of a shard of a step's pairs, on whichever host, or of all shards together.</summary>
-/// <param name="LogProbs">Of each pair. Loss and figures of the step follow from them.</param>
-/// <param name="Parts">What the pairs add to the gradient: all parameters in their order as float32, each part no larger than a message
-/// may be.</param>
+/// <summary>The result of one shard of a step's pairs, computed on any host, or of all shards together.</summary>
+/// <param name="LogProbs">The log-probabilities of each pair, which determine the step's loss and metrics.</param>
+/// <param name="Parts">The pairs' contribution to the gradient: all parameters in order as float32, split into parts that each fit in a
+/// message.</param>
 public sealed record ShardGradient(IReadOnlyList<PairLogProbs> LogProbs, IReadOnlyList<byte[]> Parts);
 
 /// <summary>
-/// Adds the gradients of a step's shards in the order of the shards, whichever is there first: added in another order, rounded numbers make
-/// another sum. Holds those alone that came before their turn.
+/// Sums the gradients of a step's shards in shard order, regardless of arrival order, because floating-point sums depend on the order. Only
+/// shards that arrive early are buffered.
 /// </summary>
 public sealed class ShardSum
 {
@@ -20,11 +20,11 @@ public sealed class ShardSum
     private readonly Dictionary<int, IReadOnlyList<byte[]>> _early = [];
     private int _added;
 
-    /// <summary>The sum of all shards up to the first that is missing, as <see cref="ShardGradient.Parts"/> has it.</summary>
+    /// <summary>The sum of all shards before the first missing one, in the format of <see cref="ShardGradient.Parts"/>.</summary>
     public IReadOnlyList<byte[]> Total { get; private set; } = [];
 
-    /// <param name="shard">Its place, from 0.</param>
-    /// <param name="gradient">As <see cref="ShardGradient.Parts"/> has it.</param>
+    /// <param name="shard">The shard's index, from 0.</param>
+    /// <param name="gradient">Its gradient, in the format of <see cref="ShardGradient.Parts"/>.</param>
     public void Add(int shard, IReadOnlyList<byte[]> gradient)
     {
         lock (_lock)

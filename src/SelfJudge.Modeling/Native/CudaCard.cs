@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 
 namespace SelfJudge.Modeling.Native;
 
-/// <summary>What NVIDIA's driver says of a card. Asking takes none of the card's memory.</summary>
+/// <summary>A GPU's properties as NVIDIA's driver reports them. The query uses no GPU memory.</summary>
 /// <param name="Driver">The newest version of CUDA that the driver supports.</param>
 public sealed record CudaCard(string Name, long Bytes, Version Capability, Version Driver)
 {

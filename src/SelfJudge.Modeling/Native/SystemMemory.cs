@@ -18,7 +18,7 @@ public static class SystemMemory
         .Select(file => long.TryParse(File.ReadAllText(file), out var limit) ? limit : (long?)null)
         .Append(Read("/proc/meminfo", "MemTotal:") ?? GC.GetGCMemoryInfo().TotalAvailableMemoryBytes).Min();
 
-    /// <summary>The bytes of a line of this process's status.</summary>
+    /// <summary>The value in bytes of an entry in <c>/proc/self/status</c>.</summary>
     public static long? OfProcess(string key) => Read("/proc/self/status", key);
 
     private static long? Read(string file, string key) =>

@@ -24,7 +24,7 @@ public static class TorchRuntime
     /// <summary>Whether LibTorch came with its CUDA libraries (<c>-p:TorchBackend=cuda</c>). Loads nothing.</summary>
     public static bool IsCudaBuild { get; } = OperatingSystem.IsLinux() && File.Exists(Path.Combine(NativeFolder(), CudaLibrary));
 
-    /// <summary>Why LibTorch cannot be loaded on this machine, as far as that is known without trying; null if nothing is.</summary>
+    /// <summary>Why LibTorch cannot be loaded on this machine, determined without loading it; null if no problem is known.</summary>
     public static string? Problem => ProblemOf(OperatingSystem.IsMacOS(), RuntimeInformation.ProcessArchitecture, File.Exists);
 
     /// <summary>
@@ -45,7 +45,7 @@ public static class TorchRuntime
             }
     }
 
-    /// <summary>Has LibTorch compute on the calling thread alone: workers divide the work themselves. LibTorch keeps this number for each
+    /// <summary>Limits LibTorch to one intra-op thread, because workers divide the work themselves. The setting applies to the calling
     /// thread.</summary>
     public static void UseOneThread()
     {

@@ -41,8 +41,7 @@ public static class ModelMemory
         return kept + passing + 2 * SideStreams.Floats(config);
     }
 
-    /// <summary>Bytes at the peak of a forward pass that keeps no tape: one layer's activations, what entered it and what it
-    /// gives.</summary>
+    /// <summary>Peak bytes of a forward pass without a tape: one layer's input, activations and output.</summary>
     public static long Forward(DecoderConfig config, LoraConfig? lora, long tokens) =>
         FloatBytes * tokens * ForwardFloats(config, lora) + Logits(config, tokens);
 
@@ -53,13 +52,13 @@ public static class ModelMemory
     /// <summary>Bytes of keys and values, as <see cref="KvCache.BytesOf"/> counts them.</summary>
     public static long KeyValueCache(DecoderConfig config, long slots, long capacity) => KvCache.BytesOf(config, slots, capacity);
 
-    /// <summary>Bytes of a <see cref="PrefixCache"/> of at most <paramref name="maxBytes"/> when so many tokens have been read.</summary>
+    /// <summary>Bytes of a <see cref="PrefixCache"/> of at most <paramref name="maxBytes"/> after reading the given tokens.</summary>
     public static long PrefixCache(DecoderConfig config, long tokens, long maxBytes) =>
         config.Recurrent is not null ? 0 : Math.Min(tokens, maxBytes / KeyValueCache(config, 1, 1)) * KeyValueCache(config, 1, 1);
 
-    /// <summary>Bytes of the packed copies that a CPU generates with: of the adapter's matrices, and of the layers' and the head's, which
-    /// are in bfloat16 where <paramref name="isNarrow"/>. Quantized matrices need no copy. It is an upper bound: float32 weights
-    /// that fit bfloat16 take half.</summary>
+    /// <summary>Bytes of the packed matrix copies that a CPU generates with: the adapter's, the layers' and the head's. The last two are
+    /// bfloat16 if <paramref name="isNarrow"/>. Quantized matrices need no copy. This is an upper bound: float32 weights that fit bfloat16
+    /// take half.</summary>
     public static long Packed(DecoderConfig config, LoraConfig? lora, bool isNarrow, QuantizedSize? quantized = null)
     {
         long Frozen(string name, int inputs, int outputs) =>

@@ -14,7 +14,7 @@ public static class ProcessMemory
     /// say.</summary>
     public static long? Peak => SystemMemory.OfProcess("VmHWM:");
 
-    /// <summary>Begins the peak anew at what is resident now. Returns whether the system lets it.</summary>
+    /// <summary>Resets the peak to the current resident size. Returns whether the system allows that.</summary>
     public static bool ResetPeak()
     {
         try

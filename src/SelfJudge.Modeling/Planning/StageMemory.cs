@@ -6,7 +6,7 @@ using SelfJudge.Modeling.Workers;
 
 namespace SelfJudge.Modeling.Planning;
 
-/// <summary>What a stage of training keeps a host busy with, at its longest.</summary>
+/// <summary>The largest workload that a training stage puts on a host.</summary>
 public sealed record StageLoad
 {
     public required DecoderConfig Config { get; init; }
@@ -40,13 +40,13 @@ public sealed record StageLoad
     /// <summary>Whether a GPU that trains all weights leaves master weights and moments in the host's memory.</summary>
     public bool Offload { get; init; }
 
-    /// <summary>Whether the stage needs its base weights for nothing but its start, so that offloading frees them.</summary>
+    /// <summary>Whether the stage needs its base weights only for initialisation, so that offloading frees them.</summary>
     public bool OnlyStartsFromBase { get; init; }
 
     /// <summary>Packed tokens that a worker passes forward and backward at once, unless one item is longer.</summary>
     public int MaxTokensPerBatch { get; init; } = 4096;
 
-    /// <summary>Tokens of everything that the step learns from: of a sequence, or of a pair with its prompt twice.</summary>
+    /// <summary>The tokens in each training item of a step. An item is a sequence, or a pair with its prompt counted twice.</summary>
     public IReadOnlyList<int> Trained { get; init; } = [];
 
     /// <summary>Tokens of the prompts that are sampled; none where the stage samples nothing.</summary>
@@ -67,10 +67,10 @@ public sealed record StageLoad
     /// <summary>As <see cref="ModelHostOptions.PrefixCacheBytes"/>.</summary>
     public long PrefixCacheBytes { get; init; } = new ModelHostOptions().PrefixCacheBytes;
 
-    /// <summary>As <see cref="ModelHostOptions.MaxActiveSequences"/>: of each worker.</summary>
+    /// <summary>As <see cref="ModelHostOptions.MaxActiveSequences"/>, per worker.</summary>
     public int MaxActiveSequences { get; init; } = new ModelHostOptions().MaxActiveSequences;
 
-    /// <summary>The gradients, and the batches that are trained on at once.</summary>
+    /// <summary>The number of gradient buffers, which is also the number of batches trained on at once.</summary>
     public int Trainers => SharePasses ? 1 : Workers;
 
     internal bool Offloads => Offload && Lora is null && !IsCpu;
@@ -82,7 +82,7 @@ public sealed record StageLoad
 }
 
 /// <summary>Bytes for one purpose.</summary>
-/// <param name="OnDevice">Whether they are the device's; those of the host's memory otherwise.</param>
+/// <param name="OnDevice">Whether the bytes are in device memory rather than host memory.</param>
 public sealed record MemoryItem(string Role, long Bytes, bool OnDevice = true);
 
 /// <summary>The memory of a stage by role.</summary>
@@ -93,8 +93,8 @@ public static class StageMemory
         Cache = "key-value cache", Activations = "activations", Checkpoint = "checkpoint in writing", Reserve = "CUDA and its allocator";
 
     /// <summary>
-    /// What is held through the stage: base weights, which are reference and judge too; the policy's own weights, or its
-    /// adapter; a gradient for each worker; AdamW's two moments; master weights if the policy's are narrow or the optimizer is offloaded.
+    /// The memory held throughout the stage: base weights (also the reference and the judge), the policy's weights or adapter, a gradient
+    /// per worker, AdamW's two moments, and master weights if the policy's are below float32 or the optimizer is offloaded.
     /// </summary>
     public static IReadOnlyList<MemoryItem> Held(StageLoad load)
     {
@@ -114,10 +114,9 @@ public static class StageMemory
     }
 
     /// <summary>
-    /// All that the stage takes at its peak: what is held, the key-value cache if every answer reaches its limit, the
-    /// activations of the largest of training, judging and prefill, which come one after the other (on a CPU packed copies of
-    /// the matrices stand beside the last two, and are given back before a step, and the keys and values of what was judged beside all),
-    /// and in the host's memory the copy of what is trained while a checkpoint is written.
+    /// The stage's peak memory: the held items, the key-value cache if every answer reaches its limit, the largest activations among
+    /// training, judging and prefill (which run in turn), and a host copy of the trained state for writing a checkpoint. On a CPU, packed
+    /// matrix copies add to judging and prefill but are freed before a step, and the prefix cache adds to all three.
     /// </summary>
     public static IReadOnlyList<MemoryItem> Peak(StageLoad load)
     {
@@ -140,8 +139,8 @@ public static class StageMemory
             ?? 0)];
 
     /// <summary>
-    /// The largest packed batch of each worker, in tokens, of sequences that may share beginnings in any way. What they
-    /// share is not computed again, but it is not known beforehand: with nothing shared there is the most to do.
+    /// The largest packed batch of each worker, in tokens, for sequences that may share prefixes. The sharing is not known in advance, so
+    /// this assumes the worst case, in which nothing is shared.
     /// </summary>
     public static IReadOnlyList<long> SharedTokens(IReadOnlyList<int> lengths, int workers, int maxTokens)
     {

@@ -4,8 +4,8 @@ using SelfJudge.Modeling.Tensors;
 namespace SelfJudge.Modeling.Sampling;
 
 /// <summary>
-/// Continuous batching on one worker: sequences join when they come and leave when they end, and each step extends all of them in one
-/// pass. The samples of a prompt share its prefill. What is drawn does not depend on who else is in the batch.
+/// Continuous batching on one worker: sequences join on arrival and leave when they end, and each step extends all of them in one pass. The
+/// samples of a prompt share its prefill. A sample does not depend on the other sequences in the batch.
 /// </summary>
 public sealed class GenerationEngine(DecoderModel model, int maxPrefillTokens) : IDisposable
 {
@@ -49,7 +49,7 @@ public sealed class GenerationEngine(DecoderModel model, int maxPrefillTokens) :
         Read(null, null);
     }
 
-    /// <summary>Extends every sequence by one token; drops those that nobody waits for.</summary>
+    /// <summary>Extends every sequence by one token, and drops abandoned sequences.</summary>
     public void Step() => Step(null, 1);
 
     public void Dispose() => Decoder.Dispose();

@@ -7,20 +7,20 @@ namespace SelfJudge.Modeling.Sampling;
 
 /// <summary>A completion as sampled.</summary>
 /// <param name="Ids">The sampled tokens; the end token is among them only if the policy emitted it.</param>
-/// <param name="LogProbs">Of each of them under the model, untruncated at temperature 1, in nats.</param>
-/// <param name="PolicyVersion">The version of the policy that sampled it, all of it.</param>
+/// <param name="LogProbs">Each token's log-probability under the model, untruncated at temperature 1, in nats.</param>
+/// <param name="PolicyVersion">The version of the policy that sampled the entire sequence.</param>
 public sealed record SampledSequence(int[] Ids, float[] LogProbs, FinishReason Finish, ulong Seed, long PolicyVersion);
 
 /// <summary>A prompt to be sampled, once for each seed.</summary>
 public sealed record SamplePrompt(int[] Prompt, IReadOnlyList<ulong> Seeds, SamplingOptions Options)
 {
-    /// <summary>Who asks. A host shares its time between callers, so that a small question does not wait behind a large batch.</summary>
+    /// <summary>The caller's id. A host shares its time between callers, so a small request does not wait behind a large batch.</summary>
     public string Caller { get; init; } = "";
 
-    /// <summary>Who follows the samples as they are drawn, and may stop them; null if nobody does.</summary>
+    /// <summary>An optional observer that sees the samples as they are drawn and may stop them.</summary>
     public SampleWatcher? Watcher { get; init; }
 
-    /// <summary>Makes what draws each sample's tokens; null for the usual draw. A GPU then sends every step's logits to the host.</summary>
+    /// <summary>Creates each sample's token chooser; null for the default. With one, a GPU sends each step's logits to the host.</summary>
     public Func<ITokenChooser>? Chooser { get; init; }
 
     /// <summary>What stands before its tokens in the prefix cache; see <see cref="PrefixCache.SaltOf"/>.</summary>
@@ -31,7 +31,7 @@ public sealed record SamplePrompt(int[] Prompt, IReadOnlyList<ulong> Seeds, Samp
 /// <param name="MaxActive">The most sequences that may be in generation once the job has begun.</param>
 internal sealed record JobPolicy(DecoderModel Model, string Id = "", long Version = 0, int MaxActive = int.MaxValue);
 
-/// <summary>The sampling of one prompt: what is asked, and what has come of it.</summary>
+/// <summary>The request to sample one prompt, and its results.</summary>
 public sealed class GenerationJob(SamplePrompt request, CancellationToken cancellation)
 {
     private readonly SampledSequence?[] _results = new SampledSequence?[request.Seeds.Count];
@@ -47,7 +47,7 @@ public sealed class GenerationJob(SamplePrompt request, CancellationToken cancel
 
     public SamplePrompt Request { get; } = request;
 
-    /// <summary>Nobody waits for it any more.</summary>
+    /// <summary>Whether the job is cancelled or already completed.</summary>
     public bool IsAbandoned => cancellation.IsCancellationRequested || _completion.Task.IsCompleted;
 
     /// <summary>The samples in the order of their seeds.</summary>

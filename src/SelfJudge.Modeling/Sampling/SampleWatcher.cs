@@ -5,16 +5,16 @@ namespace SelfJudge.Modeling.Sampling;
 /// <summary>Follows the samples of one prompt token by token. It is called on the thread that computes, so it must be quick.</summary>
 public abstract class SampleWatcher
 {
-    /// <summary>How many of the most likely tokens it is told at each position.</summary>
+    /// <summary>The number of most likely tokens to report at each position.</summary>
     public int Alternatives { get; init; }
 
-    /// <summary>Whether it is told the prompt's tokens too. That costs the logits of every position of the prompt.</summary>
+    /// <summary>Whether the prompt's tokens are reported too. That requires the logits of every position of the prompt.</summary>
     public bool ScoresPrompt { get; init; }
 
     /// <summary>How many of the prompt's tokens were taken from a cache. It is set before any token is drawn.</summary>
     public int CachedTokens { get; internal set; }
 
-    /// <summary>Is told the prompt's tokens from the second on, before any token is drawn: nothing predicts the first.</summary>
+    /// <summary>Receives the prompt's tokens before any token is drawn. The first is omitted, because nothing predicts it.</summary>
     public virtual void Read(IReadOnlyList<ScoredToken> prompt)
     {
     }

@@ -34,7 +34,7 @@ public static partial class Ops
         target.addmm_(a, b, 0f, 1f);
     }
 
-    /// <summary>The tensor in another type; itself where it is of that already.</summary>
+    /// <summary>The tensor converted to a type, or the tensor itself if it already has that type.</summary>
     public static Tensor To(Tensor tensor, ScalarType type)
     {
         RequireScope();
@@ -77,8 +77,7 @@ public static partial class Ops
         return sum;
     }
 
-    /// <summary>Stretches of a flat tensor, so that what is computed between them takes a few megabytes and not the whole tensor's size
-    /// again.</summary>
+    /// <summary>Splits a flat tensor into ranges, so that temporaries take a few megabytes instead of the whole tensor's size.</summary>
     public static IEnumerable<(long Start, long Length)> Blocks(long elements)
     {
         for (long start = 0; start < elements; start += BlockElements)
@@ -167,21 +166,21 @@ public static partial class Ops
         return cat(parts, dimension);
     }
 
-    /// <summary>target[rows[i], …, columns[i]] ← values[i] along the first and the last dimension of a tensor of four.</summary>
+    /// <summary>target[rows[i], …, columns[i]] ← values[i] along the first and the last dimension of a 4-D tensor.</summary>
     public static void PutAtEnds(Tensor target, Tensor rows, Tensor columns, Tensor values)
     {
         RequireScope();
         target.index_put_(values, TensorIndex.Tensor(rows), TensorIndex.Colon, TensorIndex.Colon, TensorIndex.Tensor(columns));
     }
 
-    /// <summary>target[rows[i], :, columns[i]] ← values[i] along the first and the third dimension of a tensor of four.</summary>
+    /// <summary>target[rows[i], :, columns[i]] ← values[i] along the first and the third dimension of a 4-D tensor.</summary>
     public static void PutAtRows(Tensor target, Tensor rows, Tensor columns, Tensor values)
     {
         RequireScope();
         target.index_put_(values, TensorIndex.Tensor(rows), TensorIndex.Colon, TensorIndex.Tensor(columns), TensorIndex.Colon);
     }
 
-    /// <summary>target[rows[i], :] ← source[i, :], for rows that differ.</summary>
+    /// <summary>target[rows[i], :] ← source[i, :]. The rows must be distinct.</summary>
     public static void PutRows(Tensor target, Tensor rows, Tensor source)
     {
         RequireScope();

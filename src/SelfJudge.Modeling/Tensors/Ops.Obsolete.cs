@@ -58,7 +58,7 @@ public static partial class Ops
         return nn.functional.scaled_dot_product_attention(q, k, v, null, 0, true);
     }
 
-    /// <summary>The same over the last <paramref name="window"/> keys of each query.</summary>
+    /// <summary>Causal attention over the last <paramref name="window"/> keys of each query.</summary>
     [Obsolete(Unused)]
     public static Tensor WindowAttention(Tensor q, Tensor k, Tensor v, int window)
     {

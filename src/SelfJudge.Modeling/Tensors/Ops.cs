@@ -8,10 +8,10 @@ using static TorchSharp.torch;
 namespace SelfJudge.Modeling.Tensors;
 
 /// <summary>
-/// The only door to tensor operations. TorchSharp hands raw handles to native code without keeping the managed object
-/// alive, so a temporary that the garbage collector finalises during the call corrupts memory. Two rules prevent it,
-/// and this file keeps both: every tensor is made inside a dispose scope, which holds it, and no operation makes a
-/// temporary <see cref="Scalar"/>; constants live in static fields.
+/// The only entry point to tensor operations. TorchSharp hands raw handles to native code without keeping the managed object alive, so a
+/// temporary that the garbage collector finalises during the call corrupts memory. This class follows two rules to prevent that: every
+/// tensor is made inside a dispose scope, which holds it, and no operation makes a temporary <see cref="Scalar"/>; constants live in static
+/// fields.
 /// </summary>
 public static partial class Ops
 {
@@ -57,17 +57,17 @@ public static partial class Ops
     /// <summary>A new float32 tensor of zeros.</summary>
     public static Tensor Zeros(Device device, params ReadOnlySpan<long> shape) => Empty(device, ScalarType.Float32, shape).zero_();
 
-    /// <summary>A new tensor of zeros in the shape, type and place of another.</summary>
+    /// <summary>A new tensor of zeros with the shape, type and device of another.</summary>
     public static Tensor ZerosLike(Tensor tensor)
     {
         RequireScope();
         return zeros_like(tensor);
     }
 
-    /// <summary>A tensor that outlives the current scope; whoever holds it disposes it.</summary>
+    /// <summary>Detaches a tensor from the current scope. The caller must dispose it.</summary>
     public static Tensor Keep(Tensor tensor) => tensor.DetachFromDisposeScope();
 
-    /// <summary>A tensor of zeros that outlives the current scope; whoever holds it disposes it.</summary>
+    /// <summary>A tensor of zeros that outlives the current scope. The caller must dispose it.</summary>
     public static Tensor KeptZeros(Device device, ScalarType type, params ReadOnlySpan<long> shape)
     {
         using var scope = Scope();
@@ -137,7 +137,7 @@ public static partial class Ops
         return Unsafe.AsPointer(ref MemoryMarshal.GetReference(start.bytes));
     }
 
-    /// <summary>The tensor as contiguous float32 in host memory; itself where it is that already.</summary>
+    /// <summary>The tensor as contiguous float32 in host memory, or the tensor itself if it needs no conversion.</summary>
     public static Tensor ToHost(Tensor tensor)
     {
         RequireScope();
@@ -151,7 +151,7 @@ public static partial class Ops
         return Floats(ToHost(tensor)).ToArray();
     }
 
-    /// <summary>The same in double precision.</summary>
+    /// <summary>The elements as an array of doubles in managed memory.</summary>
     public static double[] ToDoubles(Tensor tensor)
     {
         using var scope = Scope();

@@ -2,7 +2,7 @@ using SelfJudge.Modeling.Native;
 
 namespace SelfJudge.Modeling.Tensors;
 
-/// <summary>A device that was asked for is not there.</summary>
+/// <summary>A requested device is not available.</summary>
 public sealed class DeviceException(string message) : ArgumentException(message);
 
 /// <summary>The devices that LibTorch can compute on in this process.</summary>
@@ -13,8 +13,8 @@ public static class TorchDevices
 
     private const string Cuda = "cuda";
 
-    /// <summary>The name in full: <c>cpu</c>, or <c>cuda:N</c>, of which <c>cuda</c> alone means the first.</summary>
-    /// <exception cref="DeviceException">There is no such device; the message says what there is, and what to do.</exception>
+    /// <summary>The full name of a device: <c>cpu</c> or <c>cuda:N</c>. Plain <c>cuda</c> means the first GPU.</summary>
+    /// <exception cref="DeviceException">There is no such device; the message lists the available ones and says what to do.</exception>
     public static string Resolve(string device) => Resolve(device, TorchRuntime.IsCudaBuild, () =>
     {
         TorchRuntime.EnsureLoaded();

@@ -14,7 +14,7 @@ public sealed record GradePrompt(int[] Ids, int Yes, int No, Range Scored = defa
 /// </summary>
 public static class GradePrompts
 {
-    /// <summary>The question of a template. If Yes or No takes several tokens, the first in which they differ stand for them.</summary>
+    /// <summary>Encodes a template's question. If Yes or No has several tokens, the first token where they differ is used.</summary>
     /// <exception cref="ArgumentException">The template is pairwise or too long, or the tokenizer cannot tell Yes from No.</exception>
     public static EncodedQuestion Question(PromptEncoder encoder, JudgeTemplate template)
     {
@@ -32,10 +32,10 @@ public static class GradePrompts
     }
 
     /// <summary>
-    /// A response as text. If all is too long, the prompt loses its beginning, down to half of what the model takes, and then the response
-    /// loses its end.
+    /// Encodes a response given as text. If the sequence is too long, the prompt is truncated on the left, down to half the maximum length,
+    /// and then the response is truncated on the right.
     /// </summary>
-    /// <param name="room">Tokens that are to follow the question.</param>
+    /// <param name="room">The number of tokens to reserve after the question.</param>
     public static GradePrompt Of(PromptEncoder encoder, EncodedQuestion question, IReadOnlyList<Turn> turns, string response, int room = 1)
     {
         var (prompt, answer) = Cut(encoder, turns, response, following: 1 + question.Ids.Length + room);
@@ -50,7 +50,7 @@ public static class GradePrompts
         return (prompt, answer[..Math.Clamp(encoder.MaxLength - prompt.Length - following, 0, answer.Length)]);
     }
 
-    /// <summary>A response as it was sampled, whose log-probability is wanted too; null if the question does not fit behind it.</summary>
+    /// <summary>Encodes a sampled response and requests its log-probability; null if the question does not fit after it.</summary>
     public static GradePrompt? OfSampled(PromptEncoder encoder, EncodedQuestion question, int[] prompt, int[] response)
     {
         int[] end = response is [.., var last] && last == encoder.EosToken ? [] : [encoder.EosToken];

@@ -1,6 +1,6 @@
 namespace SelfJudge.Modeling.Tokenizers;
 
-/// <summary>A Hugging Face <c>tokenizer.json</c>: normalizers, words, and pieces by merges, by probability or whole.</summary>
+/// <summary>A Hugging Face <c>tokenizer.json</c>: normalizers, pre-tokenizers, and a BPE, Unigram or WordLevel model.</summary>
 public sealed class JsonTokenizer : TextTokenizer
 {
     private readonly TokenizerParts _parts;

@@ -5,7 +5,7 @@ namespace SelfJudge.Modeling.Tokenizers;
 /// <summary>The ids of a judge prompt and of the two tokens that may follow it, all taken in context.</summary>
 public sealed record EncodedJudgePrompt(int[] Ids, int TokenA, int TokenB);
 
-/// <summary>Dialogues and judge prompts to token ids, by the template that the model was taught.</summary>
+/// <summary>Encodes dialogues and judge prompts as token ids, using the template that the model was trained with.</summary>
 public sealed class PromptEncoder
 {
     // No token that occurs has more characters: what is so many times the longest sequence away from the end that is kept makes no
@@ -54,12 +54,12 @@ public sealed class PromptEncoder
     /// <summary>Whether the template puts a special token behind answers, so that a model learns where they end.</summary>
     public bool EndsAnswers { get; }
 
-    /// <summary>The ids of a dialogue. One that ends with an answer says what of it is to be learned.</summary>
+    /// <summary>The ids of a dialogue. If it ends with an answer, the result also marks the tokens to learn.</summary>
     /// <exception cref="InvalidDataException">The template refuses the dialogue.</exception>
     public EncodedText EncodeDialogue(IReadOnlyList<Turn> turns) =>
         PartEncoder.Encode(Tokenizer, _names, Dialogue.Render(turns, _names), begin: !Dialogue.WritesBegin);
 
-    /// <summary>The whole prompt for the answer that a dialogue asks for.</summary>
+    /// <summary>The untruncated prompt for the next answer in a dialogue.</summary>
     /// <exception cref="InvalidDataException">As <see cref="EncodeDialogue"/>.</exception>
     public int[] EncodePrompt(IReadOnlyList<Turn> turns) => EncodeDialogue(turns).Ids;
 
@@ -67,9 +67,8 @@ public sealed class PromptEncoder
     public int[] EncodePrompt(IReadOnlyList<Turn> turns, int newTokens) => Fit(EncodePrompt(Ending(turns)), newTokens);
 
     /// <summary>
-    /// A prompt for an answer of up to <paramref name="newTokens"/>. Where both together are longer than the model takes,
-    /// the prompt loses its beginning, as a training example does, but for the begin token; an answer needs no more room
-    /// than half of what the model takes.
+    /// Truncates a prompt on the left, like a training example, to leave room for an answer of up to <paramref name="newTokens"/> tokens.
+    /// The begin token is kept. At most half of the maximum length is reserved for the answer.
     /// </summary>
     public int[] Fit(int[] prompt, int newTokens)
     {
@@ -80,10 +79,10 @@ public sealed class PromptEncoder
     }
 
     /// <summary>
-    /// Has a template that a model brings put one dialogue of every order of roles that occurs among some, so that what it refuses is found
-    /// before any work: many want user and assistant in turn, or know no system message.
+    /// Renders one dialogue for each distinct order of roles, to find those that the model's template rejects before any work starts. Many
+    /// templates require user and assistant to alternate, or do not support system messages.
     /// </summary>
-    /// <exception cref="InvalidDataException">It refuses one.</exception>
+    /// <exception cref="InvalidDataException">The template rejects a dialogue.</exception>
     public void CheckRoles(IEnumerable<IReadOnlyList<Turn>> dialogues)
     {
         foreach (var turns in dialogues.DistinctBy(d => string.Join(", ", d.Select(t => (t.Role, ToolTurns.Concerns(t))))))
@@ -100,11 +99,11 @@ public sealed class PromptEncoder
             }
     }
 
-    /// <summary>Whether the prompt for an answer of up to <paramref name="newTokens"/> would lose its beginning.</summary>
+    /// <summary>Whether the prompt for an answer of up to <paramref name="newTokens"/> tokens would be truncated.</summary>
     public bool IsCut(IReadOnlyList<Turn> turns, int newTokens) => EncodePrompt(Ending(turns)).Length > LongestPrompt(newTokens);
 
-    /// <summary>A dialogue without what is too far from its end to be in a sequence that loses its beginning, so that it need not be
-    /// tokenized.</summary>
+    /// <summary>The end of a dialogue, without the text that left truncation would remove anyway. This saves tokenizing that
+    /// text.</summary>
     public IReadOnlyList<Turn> Ending(IReadOnlyList<Turn> turns)
     {
         if (turns.Sum(t => (long)t.Content.Length) <= MostCharacters)
@@ -120,14 +119,14 @@ public sealed class PromptEncoder
     private string End(string text) => text.Length <= MostCharacters ? text
         : text[^(char.IsLowSurrogate(text[^(int)MostCharacters]) ? (int)MostCharacters - 1 : (int)MostCharacters)..];
 
-    /// <summary>A text without what is too far from its beginning to be in a sequence that loses its end.</summary>
+    /// <summary>The beginning of a text, without the part that right truncation would remove anyway.</summary>
     public string Beginning(string text) =>
         text.Length <= MostCharacters ? text
             : text[..(char.IsHighSurrogate(text[(int)MostCharacters - 1]) ? (int)MostCharacters - 1 : (int)MostCharacters)];
 
     private int LongestPrompt(int newTokens) => MaxLength - Math.Min(newTokens, MaxLength / 2);
 
-    /// <summary>A dialogue's prompt and an answer to it with its end token, as both stand in the text that they are together.</summary>
+    /// <summary>The ids of a dialogue's prompt and of an answer with its end token, tokenized together as one text.</summary>
     /// <param name="isComplete">Whether the answer has its end token.</param>
     /// <exception cref="InvalidDataException">As <see cref="EncodeDialogue"/>.</exception>
     public (int[] Prompt, int[] Response) EncodeAnswered(IReadOnlyList<Turn> turns, string answer, bool isComplete = true) =>
@@ -170,7 +169,7 @@ public sealed class PromptEncoder
         return (ids[..start], ids[start..(!isComplete && Array.IndexOf(ids, EosToken, start, end - start) is >= 0 and var at ? at : end)]);
     }
 
-    /// <summary>A dialogue's prompt and the beginning of an answer, as the template writes them when the answer is whole.</summary>
+    /// <summary>The ids of a dialogue's prompt and the beginning of an answer, as the template renders them in a complete answer.</summary>
     /// <exception cref="InvalidDataException">As <see cref="EncodeDialogue"/>.</exception>
     public int[] EncodeBegun(IReadOnlyList<Turn> turns, string beginning)
     {
@@ -190,12 +189,12 @@ public sealed class PromptEncoder
     /// letters follow it. A prompt that is too long loses text from the longest of context and responses, never from the
     /// template. A pointwise template grades <paramref name="responseA"/> alone, as the answer to a user who wrote the context.
     /// </summary>
-    /// <param name="room">Tokens that are to follow it, the judge token among them.</param>
+    /// <param name="room">The number of tokens to reserve after the prompt, including the judge token.</param>
     /// <exception cref="ArgumentException">The template alone is too long, or the vocabulary has no piece "A" or "B".</exception>
     public EncodedJudgePrompt EncodeJudge(JudgeTemplate template, string context, string responseA, string responseB, int room = 1) =>
         FitJudge(template, context, responseA, responseB, room).Prompt;
 
-    /// <summary><see cref="EncodeJudge"/>, and what it kept of context and responses.</summary>
+    /// <summary>Like <see cref="EncodeJudge"/>, but also returns the context and responses after truncation.</summary>
     public (EncodedJudgePrompt Prompt, string Context, string ResponseA, string ResponseB) FitJudge(JudgeTemplate template, string context,
         string responseA, string responseB, int room = 1)
     {
@@ -215,8 +214,8 @@ public sealed class PromptEncoder
     }
 
     /// <summary>
-    /// The text of a judge prompt. A built-in template is put to a model that brings a dialogue template of its own as a dialogue, whose
-    /// answer has begun.
+    /// The text of a judge prompt. For a model with its own dialogue template, a built-in judge template is rendered as a dialogue whose
+    /// answer has already begun.
     /// </summary>
     /// <exception cref="InvalidDataException">As <see cref="EncodeDialogue"/>.</exception>
     public IReadOnlyList<TemplatePart> RenderJudge(JudgeTemplate template, string context, string responseA, string responseB) =>

@@ -5,9 +5,8 @@ namespace SelfJudge.Modeling.Tokenizers;
 
 /// <summary>A SentencePiece <c>tokenizer.model</c>, as Llama 1 and 2 use it.</summary>
 /// <remarks>
-/// Microsoft.ML.Tokenizers reads the file and says which tokens are control. Its normalizer makes nothing of a text of one character,
-/// and its merges and the bytes of its Unigram models differ from the reference's; so text becomes ids here, and ids become text byte by
-/// byte.
+/// Microsoft.ML.Tokenizers reads the file and identifies the control tokens. Its normalizer drops one-character texts, and its merges and
+/// Unigram byte handling differ from the reference implementation, so this class does its own encoding and decodes byte by byte.
 /// </remarks>
 public sealed class SentencePieceText : TextTokenizer
 {

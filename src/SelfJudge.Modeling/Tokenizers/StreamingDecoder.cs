@@ -3,8 +3,8 @@ using System.Text;
 namespace SelfJudge.Modeling.Tokenizers;
 
 /// <summary>
-/// Ids to text as they come. A character whose bytes are spread over several tokens comes with the last of them; all
-/// texts put together are what <see cref="TextTokenizer.Decode"/> makes of all ids.
+/// Decodes ids incrementally. A character that spans several tokens is returned with the last of them. The concatenated output equals the
+/// result of <see cref="TextTokenizer.Decode"/> for all ids.
 /// </summary>
 public sealed class StreamingDecoder(TextTokenizer tokenizer)
 {
@@ -31,7 +31,7 @@ public sealed class StreamingDecoder(TextTokenizer tokenizer)
         return Take(bytes, flush: false);
     }
 
-    /// <summary>What is left at the end: U+FFFD for a character that was never completed, or nothing.</summary>
+    /// <summary>Flushes the decoder. Returns U+FFFD for an incomplete character, or an empty string.</summary>
     public string Finish() => Take([], flush: true);
 
     private string Take(ReadOnlySpan<byte> bytes, bool flush)

@@ -4,21 +4,21 @@ using System.Text;
 namespace SelfJudge.Modeling.Tokenizers;
 
 /// <summary>A token of a tokenizer.</summary>
-/// <param name="File">The name of the file that gives it its id.</param>
+/// <param name="File">The name of the file that defines the token's id.</param>
 public sealed record TokenEntry(string Piece, int Id, string File);
 
-/// <summary>Which spaces at the beginning of a text are not the text's own.</summary>
+/// <summary>The leading spaces that decoding removes from a text.</summary>
 public enum DroppedSpaces
 {
     None,
 
-    /// <summary>The first, if the first token begins with it.</summary>
+    /// <summary>One space, if the first token begins with one.</summary>
     First,
 
-    /// <summary>All of the first token.</summary>
+    /// <summary>All spaces in the first token.</summary>
     OfFirstToken,
 
-    /// <summary>One of each token, until there is text.</summary>
+    /// <summary>One leading space of each token, until the output is no longer empty.</summary>
     OfLeadingTokens,
 }
 
@@ -45,21 +45,21 @@ public abstract class TextTokenizer
     /// <summary>The token that ends a response in training data.</summary>
     public abstract int EosToken { get; }
 
-    /// <summary>Whether the model's configuration asks for the end token behind every sequence, not responses only.</summary>
+    /// <summary>Whether the model's configuration asks for the end token after every sequence, not only after responses.</summary>
     public virtual bool AddsEos => false;
 
     /// <summary>Ids of plain text; the spelling of a special token in it is text like any other. Adds no begin or end token.</summary>
     public int[] Encode(string text) => Encode(text, begins: true);
 
-    /// <summary>The same for a text that may go on where another ended.</summary>
-    /// <param name="begins">Whether nothing stands before it, not even a special token: some tokenizers then put a space there.</param>
+    /// <summary>Ids of plain text that may continue an earlier text.</summary>
+    /// <param name="begins">Whether nothing precedes the text, not even a special token. Some tokenizers then prepend a space.</param>
     public abstract int[] Encode(string text, bool begins);
 
     /// <summary>Ids of plain text with the begin and end tokens that the model's configuration asks for.</summary>
     public int[] EncodeWithSpecial(string text) =>
         [.. BosToken is { } bos ? [bos] : Array.Empty<int>(), .. Encode(text), .. AddsEos ? [EosToken] : Array.Empty<int>()];
 
-    /// <summary>The text of ids; special tokens and ids outside the vocabulary left out, bytes that are no UTF-8 as U+FFFD.</summary>
+    /// <summary>Decodes ids to text. Special tokens and ids outside the vocabulary are skipped; invalid UTF-8 becomes U+FFFD.</summary>
     public string Decode(IEnumerable<int> ids)
     {
         var decoder = new StreamingDecoder(this);
@@ -69,14 +69,14 @@ public abstract class TextTokenizer
         return text.Append(decoder.Finish()).ToString();
     }
 
-    /// <summary>Everything that has an id, added tokens too.</summary>
+    /// <summary>All tokens, including added tokens.</summary>
     public abstract IEnumerable<TokenEntry> Entries { get; }
 
-    /// <summary>The same for tokenizers whose ids mean the same.</summary>
+    /// <summary>A hash that is equal for tokenizers whose ids stand for the same tokens.</summary>
     public string Fingerprint => _fingerprint ??= Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(
         string.Join('\n', Entries.Select(t => $"{t.Id} {t.Piece}").Distinct().Order(StringComparer.Ordinal)))));
 
-    /// <summary>Whether an id is of the vocabulary.</summary>
+    /// <summary>Whether an id is in the vocabulary.</summary>
     public abstract bool Contains(int id);
 
     /// <summary>The UTF-8 bytes that an id stands for, which may be part of a character; none for special tokens and ids outside the
@@ -86,8 +86,8 @@ public abstract class TextTokenizer
     /// <summary>The spaces at the beginning of a text that decoding takes away, since encoding puts one there.</summary>
     public abstract DroppedSpaces DroppedSpaces { get; }
 
-    /// <summary>Whether a byte can be a token by itself, for text that has no other. Each that is part of no character then becomes a
-    /// U+FFFD of its own, not all together one.</summary>
+    /// <summary>Whether the tokenizer falls back to single-byte tokens for text that no other token covers. If so, each invalid byte
+    /// decodes to its own U+FFFD, instead of one for the whole invalid sequence.</summary>
     public virtual bool HasBytePieces => false;
 
     /// <summary>The id of an entry of the vocabulary as it is spelled there; null if there is none.</summary>
@@ -96,7 +96,7 @@ public abstract class TextTokenizer
     /// <summary>Writes the files from which a Hugging Face tokenizer is loaded.</summary>
     public abstract void Save(string folder);
 
-    /// <summary>Text that UTF-8 can hold: halves of surrogate pairs become U+FFFD, as in every other implementation.</summary>
+    /// <summary>Replaces unpaired surrogates with U+FFFD, as other implementations do, so that the text can be encoded as UTF-8.</summary>
     protected static string WellFormed(string text) =>
         text.AsSpan().IndexOfAnyInRange('\ud800', '\udfff') < 0 ? text : Encoding.UTF8.GetString(Encoding.UTF8.GetBytes(text));
 }

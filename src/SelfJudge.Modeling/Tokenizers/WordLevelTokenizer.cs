@@ -67,7 +67,7 @@ public sealed class WordLevelTokenizer : TextTokenizer
         && root.GetProperty("model").Object("vocab") is { } words && words.TryGetProperty(EndOfText, out _)
         && words.TryGetProperty(Unknown, out _);
 
-    /// <exception cref="InvalidDataException">The file is not a WordLevel tokenizer, or lacks a token that ours needs.</exception>
+    /// <exception cref="InvalidDataException">The file is not a WordLevel tokenizer, or lacks a required token.</exception>
     public static WordLevelTokenizer Load(string path)
     {
         try

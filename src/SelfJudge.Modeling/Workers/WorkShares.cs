@@ -6,8 +6,8 @@ namespace SelfJudge.Modeling.Workers;
 /// only.</summary>
 public static class WorkShares
 {
-    /// <summary>For each worker the indices of its items: the longest first, each to the worker with the least so far; within a worker in
-    /// the original order.</summary>
+    /// <summary>The item indices for each worker. Items are assigned longest first, each to the least loaded worker; a worker's indices are
+    /// in their original order.</summary>
     public static int[][] Balance(IReadOnlyList<int> lengths, int workers)
     {
         var shares = Enumerable.Range(0, workers).Select(_ => new List<int>()).ToArray();
@@ -22,9 +22,8 @@ public static class WorkShares
     }
 
     /// <summary>
-    /// Stretches of sequences that share beginnings, one for each worker: those that share stay together as far as that
-    /// leaves the largest number of tokens that a worker computes as small as stretches can make it. None computes more
-    /// than its part of all tokens and one sequence.
+    /// Splits prefix-sorted sequences into one contiguous range per worker, minimising the largest number of tokens that a worker computes.
+    /// No worker computes more than an equal share of all tokens plus one sequence.
     /// </summary>
     public static Range[] Balance(PrefixOrder order, int workers)
     {
@@ -42,8 +41,8 @@ public static class WorkShares
         return [.. shares, .. Enumerable.Repeat(order.Count..order.Count, workers - shares.Count)];
     }
 
-    /// <summary>Cuts a stretch of sequences that share beginnings into batches of at most <paramref name="maxTokens"/> tokens to compute; a
-    /// sequence longer than that begins a batch.</summary>
+    /// <summary>Cuts a range of prefix-sorted sequences into batches of at most <paramref name="maxTokens"/> tokens to compute. A longer
+    /// sequence begins a new batch.</summary>
     public static IReadOnlyList<Range> Batches(PrefixOrder order, Range stretch, long maxTokens)
     {
         var batches = new List<Range>();

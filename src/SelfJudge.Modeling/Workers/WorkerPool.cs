@@ -30,7 +30,7 @@ public sealed class WorkerPool : IDisposable
 
     public int Count { get; }
 
-    /// <summary>Runs the body once per worker and returns when all have finished. The first failure, by worker, is thrown on.</summary>
+    /// <summary>Runs the body once per worker and waits for all. Rethrows the exception of the lowest-numbered failed worker.</summary>
     public void Run(Action<int> body)
     {
         Array.Clear(_failures);

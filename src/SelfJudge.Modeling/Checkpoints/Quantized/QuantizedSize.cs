@@ -1,5 +1,5 @@
 namespace SelfJudge.Modeling.Checkpoints;
 
 /// <summary>The matrices of a model that a CPU keeps quantized.</summary>
-/// <param name="Bytes">What they take in memory.</param>
+/// <param name="Bytes">Their size in memory.</param>
 public sealed record QuantizedSize(IReadOnlySet<string> Names, long Parameters, long Bytes);

@@ -7,7 +7,7 @@ using SelfJudge.Modeling.Tensors;
 
 namespace SelfJudge.Modeling.Checkpoints;
 
-/// <summary>Where one tensor lies in a safetensors file.</summary>
+/// <summary>The location of one tensor in a safetensors file.</summary>
 /// <param name="DType">As the format spells it: F32, F16, BF16, I64 and so on.</param>
 /// <param name="Start">Byte offset in the file.</param>
 /// <param name="Length">In bytes.</param>
@@ -17,8 +17,8 @@ public sealed record TensorEntry(string Name, string DType, long[] Shape, long S
 }
 
 /// <summary>
-/// The safetensors format: eight bytes of header length, a JSON header that names each tensor's type, shape and place,
-/// then the bytes of the tensors. Everything in the header is checked before anything is believed.
+/// The safetensors format: eight bytes of header length, a JSON header with each tensor's type, shape and offsets, then the tensor data.
+/// The whole header is validated before it is used.
 /// </summary>
 public static class SafeTensors
 {
@@ -124,10 +124,10 @@ public static class SafeTensors
         Write(path, [.. tensors.Select(TensorSource.Of)], bf16: false, metadata);
 
     /// <summary>
-    /// Writes tensors, a block at a time. The file is complete when the call returns; to rename it into place and to have
-    /// it on disk is the caller's to do.
+    /// Writes tensors, a block at a time. The file is complete when the call returns, but the caller must rename it into place and flush it
+    /// to disk.
     /// </summary>
-    /// <param name="bf16">Round to BF16, to the nearest and to even in the middle, instead of writing F32.</param>
+    /// <param name="bf16">Write BF16, rounded to nearest with ties to even, instead of F32.</param>
     public static void Write(string path, IReadOnlyList<TensorSource> tensors, bool bf16,
         IReadOnlyDictionary<string, string>? metadata = null)
     {

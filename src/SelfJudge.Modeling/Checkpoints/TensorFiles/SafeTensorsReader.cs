@@ -3,7 +3,7 @@ using SelfJudge.Modeling.Tensors;
 
 namespace SelfJudge.Modeling.Checkpoints;
 
-/// <summary>A safetensors file, memory-mapped: tensors are read when and where they are wanted.</summary>
+/// <summary>A memory-mapped safetensors file whose tensors are read on demand.</summary>
 public sealed class SafeTensorsReader : IDisposable
 {
     private readonly MappedFile _file;
@@ -20,8 +20,8 @@ public sealed class SafeTensorsReader : IDisposable
     public IReadOnlyDictionary<string, TensorEntry> Tensors { get; }
     public IReadOnlyDictionary<string, string> Metadata { get; }
 
-    /// <summary>Elements of a floating-point tensor, from index <paramref name="first"/> on, as float32: straight from the map into their
-    /// place. What they are, NaNs too, is the caller's to judge.</summary>
+    /// <summary>Reads elements of a floating-point tensor as float32, from index <paramref name="first"/> on, directly from the memory map.
+    /// The values are not validated and may include NaNs.</summary>
     /// <exception cref="InvalidDataException">The tensor is missing, or is not F32, F16 or BF16.</exception>
     public void ReadFloats(string name, long first, Span<float> target)
     {

@@ -10,9 +10,9 @@ namespace SelfJudge.Modeling.Checkpoints;
 /// <param name="RunStep">Optimizer steps of the whole run.</param>
 /// <param name="Stage">The stage by name.</param>
 /// <param name="StageStep">Optimizer steps of that stage; the learning-rate schedule's position.</param>
-/// <param name="Epoch">The writer's: a later activation of the trainer has a higher one.</param>
-/// <param name="Workers">Among which batches were divided. Another number changes the last bits.</param>
-/// <param name="Counters">What else is counted, by name.</param>
+/// <param name="Epoch">The writer's fencing epoch: a later activation of the trainer has a higher one.</param>
+/// <param name="Workers">The number of workers that shared each batch. A different number changes the last bits of results.</param>
+/// <param name="Counters">Other counters, by name.</param>
 public sealed record CheckpointState(long RunStep, string Stage, int StageStep, long Epoch, int Workers,
     IReadOnlyDictionary<string, double> Counters)
 {
@@ -20,7 +20,7 @@ public sealed record CheckpointState(long RunStep, string Stage, int StageStep, 
     public long OptimizerSteps { get; init; }
     public LoraConfig? Lora { get; init; }
 
-    /// <summary>The hash of the seal on the model that the stage started from; null where that is none of the run's own.</summary>
+    /// <summary>The seal hash of the model that the stage started from; null if the run did not write that model.</summary>
     public string? StartedFrom { get; init; }
 }
 
@@ -33,8 +33,8 @@ public sealed class FencedException(long mine, long current)
 public sealed class CheckpointException(string message) : IOException(message);
 
 /// <summary>
-/// The checkpoints of a run, each one file <c>step-N.safetensors</c> (<see cref="CheckpointFile"/>), which exists whole or
-/// not at all. Those of a run of format 0 are read too (<see cref="CheckpointFolder"/>), and stay.
+/// The checkpoints of a run. Each is one file <c>step-N.safetensors</c> (<see cref="CheckpointFile"/>), written atomically. Checkpoints in
+/// format 0 (<see cref="CheckpointFolder"/>) are also read, and are never deleted.
 /// </summary>
 public sealed class CheckpointStore(string folder, int keep)
 {
@@ -46,8 +46,8 @@ public sealed class CheckpointStore(string folder, int keep)
 
     private string EpochPath => Path.Combine(folder, EpochFile);
 
-    /// <summary>The epoch that may write; null before the first.</summary>
-    /// <exception cref="CheckpointException">The file that says it is damaged.</exception>
+    /// <summary>The epoch that may write; null before the first takeover.</summary>
+    /// <exception cref="CheckpointException">The file that records the epoch is damaged.</exception>
     public long? CurrentEpoch() => Claim() is { } claim ? EpochOf(claim) : null;
 
     /// <summary>Takes over the run: returns an epoch higher than any before. From now on this store alone may write.</summary>
@@ -66,7 +66,7 @@ public sealed class CheckpointStore(string folder, int keep)
         return epoch;
     }
 
-    /// <summary>Writes a checkpoint, and when it is on disk deletes those beyond the kept number, but for that of the step
+    /// <summary>Writes a checkpoint. Once it is on disk, deletes the checkpoints beyond the number to keep, except that of step
     /// <paramref name="selected"/>.</summary>
     /// <exception cref="FencedException">A later epoch has taken over.</exception>
     /// <exception cref="CheckpointException">The folder is gone.</exception>
@@ -87,7 +87,7 @@ public sealed class CheckpointStore(string folder, int keep)
     }
 
     /// <summary>The snapshot of a step.</summary>
-    /// <exception cref="CheckpointException">It is not there, or damaged.</exception>
+    /// <exception cref="CheckpointException">The checkpoint is missing or damaged.</exception>
     public TrainingSnapshot Read(long runStep)
     {
         var path = PathOf(runStep);
@@ -96,8 +96,7 @@ public sealed class CheckpointStore(string folder, int keep)
     }
 
     /// <summary>
-    /// The newest checkpoint that is whole, or null if there is none. <paramref name="warn"/> is told of each newer one
-    /// that is not.
+    /// The newest intact checkpoint, or null if there is none. Calls <paramref name="warn"/> for each newer one that is damaged.
     /// </summary>
     /// <exception cref="CheckpointException">There are checkpoints, and all are damaged.</exception>
     public (CheckpointState State, Func<TrainingSnapshot> Load)? Newest(Action<string> warn)
@@ -120,7 +119,7 @@ public sealed class CheckpointStore(string folder, int keep)
         return null;
     }
 
-    /// <summary>The step of the newest checkpoint, whole or not; null before the first.</summary>
+    /// <summary>The step of the newest checkpoint, intact or not; null if there is none.</summary>
     public long? NewestStep => Steps() is [.., var newest] ? newest.Step : null;
 
     // False where another, which takes over the run or has just done so, cleared away what was being written.

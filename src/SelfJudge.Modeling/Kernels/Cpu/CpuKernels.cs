@@ -16,8 +16,8 @@ public sealed unsafe partial class CpuKernels : IKernels
 
     public static CpuKernels Instance { get; } = new(rounds: false);
 
-    /// <summary>The same, but that products with a matrix of bfloat16 round the other factor to it (<see cref="RoundedProduct"/>), which
-    /// needs a processor that can.</summary>
+    /// <summary>Kernels that round activations to bfloat16 in products with a bfloat16 matrix (<see cref="RoundedProduct"/>). They need a
+    /// processor with bfloat16 support.</summary>
     public static CpuKernels Rounding { get; } = new(rounds: true);
 
     /// <summary>For sampling and judging: products with frozen matrices are made in eight bits (<see cref="EightBitProduct"/>).</summary>

@@ -3,8 +3,8 @@ using SelfJudge.Preferences.Learning;
 namespace SelfJudge.Modeling.Learning.Objectives;
 
 /// <summary>
-/// GRPO on the responses of one step: each has its advantage over the others to its prompt, which all of its tokens share, and no
-/// value is predicted. One update, or one for each part of the responses.
+/// GRPO on the responses of one step. All tokens of a response share its advantage over the other responses to the same prompt; no value is
+/// predicted. Makes one update, or one per mini-batch.
 /// </summary>
 /// <param name="Groups">The responses to each prompt.</param>
 public sealed record GrpoObjective(IReadOnlyList<IReadOnlyList<RewardedResponse>> Groups, GrpoOptions Options)

@@ -9,10 +9,10 @@ public sealed record RewardedResponse(int[] Prompt, int[] Response, double Rewar
 }
 
 /// <summary>
-/// PPO on the responses of one step: log-probabilities, reference and values as they are now give rewards per token and
-/// advantages; then one update per mini-batch.
+/// PPO on the responses of one step. Computes per-token rewards and advantages from the current policy, reference and values, then makes
+/// one update per mini-batch.
 /// </summary>
-/// <param name="KlCoefficient">What the divergence from the reference costs, per nat.</param>
+/// <param name="KlCoefficient">The penalty per nat of KL divergence from the reference.</param>
 public sealed record PpoObjective(IReadOnlyList<RewardedResponse> Responses, PpoOptions Options, double KlCoefficient)
     : PolicyGradientObjective
 {

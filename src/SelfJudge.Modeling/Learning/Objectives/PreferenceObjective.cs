@@ -5,10 +5,10 @@ namespace SelfJudge.Modeling.Learning.Objectives;
 /// <summary>A preference loss, the mean over the pairs (stage 2 of the method).</summary>
 public sealed record PreferenceObjective(IReadOnlyList<PreferencePair> Pairs, PreferenceLoss Loss) : Objective
 {
-    /// <summary>Pairs of the whole step, over which the loss is a mean. More than <see cref="Pairs"/> where these are a shard.</summary>
+    /// <summary>The pair count of the whole step, which the loss averages over. In a shard, <see cref="Pairs"/> has fewer.</summary>
     public int StepPairs { get; init; } = Pairs.Count;
 
-    /// <summary>The gradient, where it has been computed in shards: what is left of the step is its update.</summary>
+    /// <summary>The gradient, if it was already computed in shards. The step then only makes the update.</summary>
     public ShardGradient? Gathered { get; init; }
 
     public override IReadOnlyList<int> Lengths => Gathered is null ? [.. Pairs.Select(p => p.Tokens)] : [];
