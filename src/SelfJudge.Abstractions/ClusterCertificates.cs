@@ -9,12 +9,12 @@ using Orleans.Connections.Security;
 namespace SelfJudge.Abstractions;
 
 /// <summary>
-/// Mutual TLS: silos and clients of one cluster, on whatever machines, have certificates of one authority. What a certificate's holder may
-/// be is among the DNS names that it is made out to, and not where he is: silos know each other by addresses that may change.
+/// Mutual TLS: all silos and clients of a cluster, on any machine, hold certificates from one authority. A certificate's DNS names give its
+/// holder's role, not its location, because silos know each other by addresses that may change.
 /// </summary>
 public sealed class ClusterCertificates : Credentials
 {
-    /// <summary>The DNS name that makes the holder of a certificate a silo, or a client.</summary>
+    /// <summary>The DNS names that identify a certificate's holder as a silo or as a client.</summary>
     public const string SiloName = "silo.selfjudge.internal", ClientName = "client.selfjudge.internal";
 
     // In TLS 1.3 a caller is done before the silo has looked at his certificate; this tells him that it was taken.
@@ -35,9 +35,9 @@ public sealed class ClusterCertificates : Credentials
 
     public override string Called => "a certificate for it";
 
-    /// <summary>Reads PEM files.</summary>
+    /// <summary>Loads the certificates from PEM files.</summary>
     /// <param name="isSilo">Whether this process is a silo.</param>
-    /// <exception cref="IOException">One cannot be read, or the certificate is none that others would let in.</exception>
+    /// <exception cref="IOException">A file cannot be read, or the cluster would reject the certificate.</exception>
     public static ClusterCertificates Open(string certificate, string key, string authority, bool isSilo)
     {
         var authorities = Read(authority, () =>
@@ -60,7 +60,7 @@ public sealed class ClusterCertificates : Credentials
             : throw new IOException($"{certificate} is not a silo's: it is not made out to {SiloName}");
     }
 
-    /// <summary>How to call a server whose certificate is made out to a name or an address.</summary>
+    /// <summary>The TLS options for calling a server whose certificate is issued to the given name or address.</summary>
     public SslClientAuthenticationOptions To(string name) =>
         new() { TargetHost = name, ClientCertificates = [Own], CertificateChainPolicy = Trust() };
 

@@ -5,14 +5,14 @@ using Microsoft.AspNetCore.Connections;
 
 namespace SelfJudge.Abstractions;
 
-/// <summary>Asks a gateway for its cluster's id, which an Orleans client has to know before it connects, and its version.</summary>
+/// <summary>Asks a gateway for its version and its cluster's id. An Orleans client needs the id before it connects.</summary>
 public static class ClusterIdQuery
 {
     // Orleans begins a connection with the length of its preamble, which is never this.
     private static readonly byte[] Question = [0xff, 0xff, 0xff, 0xff];
 
-    /// <summary>Null where the silo is too old to know the question. Fails as <see cref="Credentials.Try(IPEndPoint, CancellationToken)"/>
-    /// does.</summary>
+    /// <summary>Returns null if the silo is too old to support the query. Throws the same exceptions as
+    /// <see cref="Credentials.Try(IPEndPoint, CancellationToken)"/>.</summary>
     public static async Task<(string Id, string Version)?> Ask(IPEndPoint gateway, Credentials credentials,
         CancellationToken cancellation)
     {
@@ -34,7 +34,7 @@ public static class ClusterIdQuery
         return id is null || version is null ? null : (id, version);
     }
 
-    /// <summary>Has a gateway answer it. Other connections pass unchanged.</summary>
+    /// <summary>Makes a gateway answer the query. Other connections pass through unchanged.</summary>
     public static void Answer(IConnectionBuilder connections, string clusterId) => connections.Use(next => async connection =>
     {
         var input = connection.Transport.Input;

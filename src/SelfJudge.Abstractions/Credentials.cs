@@ -6,26 +6,26 @@ using Orleans.Configuration;
 
 namespace SelfJudge.Abstractions;
 
-/// <summary>What silos and their clients show each other whenever one connects to another, before a call passes.</summary>
+/// <summary>The credentials with which silos and clients authenticate each other on every connection, before any call.</summary>
 public abstract class Credentials
 {
-    /// <summary>Their name in a refusal.</summary>
+    /// <summary>The name of these credentials in the message about a refused connection.</summary>
     public abstract string Called { get; }
 
-    /// <summary>Has a client use them.</summary>
+    /// <summary>Configures a client to use these credentials.</summary>
     public void Configure(IClientBuilder client) => client.Configure<ClientConnectionOptions>(o => o.ConfigureConnection(Show));
 
-    /// <summary>Has the side that opens connections to silos show them, and ask for the silo's.</summary>
+    /// <summary>Makes outgoing connections to silos present these credentials and require the silo's.</summary>
     public abstract void Show(IConnectionBuilder connections);
 
-    /// <summary>Has a silo's side of connections show them, and ask for the caller's.</summary>
-    /// <param name="ofSilos">Whether other silos alone may call there.</param>
-    /// <param name="refused">Is told where somebody has called from who does not have them.</param>
+    /// <summary>Makes a silo present these credentials on each incoming connection and require the caller's.</summary>
+    /// <param name="ofSilos">Whether only other silos may connect.</param>
+    /// <param name="refused">Called with the address of each caller that fails to authenticate.</param>
     public abstract void Demand(IConnectionBuilder connections, bool ofSilos, Action<EndPoint?> refused);
 
-    /// <summary>Makes sure that a silo listens somewhere, and that it and we take each other's.</summary>
-    /// <exception cref="SocketException">Nobody listens there.</exception>
-    /// <exception cref="AuthenticationException">The listener shows other credentials, or refuses ours.</exception>
+    /// <summary>Checks that a silo listens at an address, and that both sides accept each other's credentials.</summary>
+    /// <exception cref="SocketException">Nothing listens at the address.</exception>
+    /// <exception cref="AuthenticationException">The listener presents other credentials, or rejects ours.</exception>
     public Task Try(IPEndPoint silo, CancellationToken cancellation) => Try(silo, _ => Task.CompletedTask, cancellation);
 
     /// <summary>The same, and then <paramref name="talk"/> has the connection.</summary>

@@ -7,7 +7,7 @@ namespace SelfJudge.Abstractions;
 [Alias("sj.IRunGrain")]
 public interface IRunGrain : IGrainWithStringKey
 {
-    /// <summary>Begins the run, or goes on with it where its folder says it stopped. Returns once it is under way.</summary>
+    /// <summary>Starts the run, or resumes it from the state in its folder. Returns once it is running.</summary>
     [Alias("Start")]
     Task Start(RunRequest request);
 
@@ -24,26 +24,26 @@ public interface IRunGrain : IGrainWithStringKey
 }
 
 /// <summary>
-/// One prompt in one round, or in training the prompts of one place in the batch, step after step. Its key is unique to the
-/// prompt, in training to run, stage and place.
+/// Handles one prompt in one round or, in training, the prompt at one batch position in every step. Its key is unique to the prompt or, in
+/// training, to the run, stage and position.
 /// </summary>
 [Alias("sj.IPromptGrain")]
 public interface IPromptGrain : IGrainWithStringKey
 {
     /// <summary>
-    /// Samples completions and plays their bracket. In training the triplets go onto the stream, and are kept and sent again
-    /// until <see cref="Acknowledge"/>. A repeated call for a step returns the first one's outcome, unless its completions are
-    /// too old for what is asked now. What a later epoch asks for is played anew, and what earlier ones asked for is dropped.
+    /// Samples completions and plays their bracket. In training it streams the triplets, and keeps resending them until
+    /// <see cref="Acknowledge"/>. A repeated call for a step returns the first call's outcome, unless those completions are too stale for
+    /// the new request. A request from a later epoch is played again, and the results of earlier epochs are dropped.
     /// </summary>
     [Alias("Play"), ResponseTimeout(LongCalls.Limit)]
     Task<PromptOutcome> Play(PromptRequest request, CancellationToken cancellation);
 
-    /// <summary>The trainer of an epoch has the triplets of a step for good, or has no use for them.</summary>
+    /// <summary>Confirms that the trainer of an epoch has stored a step's triplets durably, or does not need them.</summary>
     [Alias("Acknowledge")]
     Task Acknowledge(int step, long epoch);
 }
 
-/// <summary>Brackets of one prompt, or in training of one place in the batch, step after step. Its key is the prompt grain's.</summary>
+/// <summary>Plays the brackets of one prompt or, in training, of one batch position. It shares the prompt grain's key.</summary>
 [Alias("sj.ITournamentGrain")]
 public interface ITournamentGrain : IGrainWithStringKey
 {
@@ -52,18 +52,18 @@ public interface ITournamentGrain : IGrainWithStringKey
     Task<Bracket> Play(TournamentRequest request, CancellationToken cancellation);
 }
 
-/// <summary>A model host as sampler. Its key is the host's name, and it lives where the host is.</summary>
+/// <summary>Samples on a model host. Its key is the host's name, and it lives on the host's silo.</summary>
 [Alias("sj.IPolicyReplicaGrain")]
 public interface IPolicyReplicaGrain : IGrainWithStringKey
 {
     [Alias("Sample"), ResponseTimeout(LongCalls.Limit)]
     Task<SampleResponse> Sample(SampleRequest request, CancellationToken cancellation);
 
-    /// <summary>One whole reply for each seed, after the echoes of the prompt if those are wanted.</summary>
+    /// <summary>Returns one complete reply for each seed, preceded by the echoes of the prompt if requested.</summary>
     [Alias("Reply"), ResponseTimeout(LongCalls.Limit)]
     Task<IReadOnlyList<ReplyPiece>> Reply(ReplyRequest request, CancellationToken cancellation);
 
-    /// <summary>The same replies in pieces, as they are drawn.</summary>
+    /// <summary>Streams the same replies in pieces as they are sampled.</summary>
     [Alias("StreamReply")]
     IAsyncEnumerable<ReplyPiece> Stream(ReplyRequest request, CancellationToken cancellation);
 
@@ -72,11 +72,11 @@ public interface IPolicyReplicaGrain : IGrainWithStringKey
     Task<LogProbsResponse> LogProbs(LogProbsRequest request, CancellationToken cancellation);
 }
 
-/// <summary>A model host as judge. Its key is the host's name, and it lives where the host is.</summary>
+/// <summary>Judges on a model host. Its key is the host's name, and it lives on the host's silo.</summary>
 [Alias("sj.IJudgeReplicaGrain")]
 public interface IJudgeReplicaGrain : IGrainWithStringKey
 {
-    /// <summary>A verdict for each pair; identical responses get the verdict on identical responses, unjudged.</summary>
+    /// <summary>Returns a verdict for each pair. A pair of identical responses gets a fixed verdict without being judged.</summary>
     [Alias("Judge"), ResponseTimeout(LongCalls.Limit)]
     Task<IReadOnlyList<Verdict>> Judge(JudgeRequest request, CancellationToken cancellation);
 

@@ -24,7 +24,7 @@ public sealed record JudgeRequest(
 /// <summary>Asks a judge replica for the rewards of responses to one prompt.</summary>
 /// <param name="Model">The id of a reward model on the model host.</param>
 /// <param name="PromptIds">The prompt as the policy saw it.</param>
-/// <param name="Tokenizer">The fingerprint of the policy's tokenizer. A reward model of the same one reads the ids that were sampled; any
+/// <param name="Tokenizer">The fingerprint of the policy's tokenizer. A reward model with the same tokenizer reads the sampled ids; any
 /// other reads the texts.</param>
 [GenerateSerializer, Immutable, Alias("sj.RewardRequest")]
 public sealed record RewardRequest(
@@ -36,7 +36,7 @@ public sealed record RewardRequest(
     [property: Id(5)] string? Tokenizer);
 
 /// <summary>A response to be rewarded.</summary>
-/// <param name="IsComplete">Whether the policy ended it; the reward model then reads its end token, else its last one.</param>
+/// <param name="IsComplete">Whether the policy ended the response. If so, the reward is read at the end token, else at the last.</param>
 /// <param name="Ids">The tokens that were sampled.</param>
 [GenerateSerializer, Immutable, Alias("sj.RewardCandidate")]
 public sealed record RewardCandidate([property: Id(0)] string Text, [property: Id(1)] bool IsComplete, [property: Id(2)] int[] Ids);
@@ -61,27 +61,27 @@ public sealed record TournamentRequest
     [Id(4)]
     public required IReadOnlyList<string> Templates { get; init; }
 
-    /// <summary>Shuffles the order of entry.</summary>
+    /// <summary>The seed that shuffles the order in which responses enter the bracket.</summary>
     [Id(5)]
     public required ulong Seed { get; init; }
 
-    /// <summary>With it, round r of all its tournaments is one device batch.</summary>
+    /// <summary>If set, each round of all tournaments in the cohort forms one device batch.</summary>
     [Id(12)] // 6, 7 and 8 were its key, its size and the place in it
     public required Cohort? Cohort { get; init; }
 
-    /// <summary>The same grain is asked again soon, and stays.</summary>
+    /// <summary>Whether the grain stays active afterwards, because another request will follow soon.</summary>
     [Id(9)]
     public bool IsOneOfMany { get; init; }
 
-    /// <summary>What becomes of the bracket: pairs that this takes and no round puts together are judged after the last one.</summary>
+    /// <summary>Selects the triplets. Pairs that it needs and that met in no round are judged after the last round.</summary>
     [Id(10)]
     public TripletPattern Pattern { get; init; } = TripletPattern.Final;
 
-    /// <summary>What each response's likelihood adds to the judge's log-odds of it, in nats; null where the judge decides alone.</summary>
+    /// <summary>The likelihood prior added to the judge's log-odds of each response, in nats; null if the judge decides alone.</summary>
     [Id(11)]
     public IReadOnlyList<double>? Priors { get; init; }
 
-    /// <summary>The rules by which it is played (<see cref="Revisions"/>).</summary>
+    /// <summary>The revision of the tournament rules (<see cref="Revisions"/>).</summary>
     [Id(13)]
     public int Revision { get; init; } = Revisions.Latest;
 
@@ -89,7 +89,7 @@ public sealed record TournamentRequest
     [Id(14)]
     public IReadOnlyList<ResponseIds>? Sampled { get; init; }
 
-    /// <summary>The places of the responses that never left their thoughts, and so lose to any other.</summary>
+    /// <summary>The indices of the responses that never finished thinking, and so lose to any other.</summary>
     [Id(15)]
     public IReadOnlyList<int>? Unanswered { get; init; }
 
@@ -99,19 +99,19 @@ public sealed record TournamentRequest
 }
 
 /// <summary>How the completions' likelihood counts in their matches (<see cref="MatchPrior"/>).</summary>
-/// <param name="Model">The id, on the policy's host, of the model whose likelihood it is; null for that of the policy, as it
-/// sampled.</param>
+/// <param name="Model">The id, on the policy's host, of the model that gives the likelihood; null uses the policy's log-probabilities from
+/// sampling.</param>
 [GenerateSerializer, Immutable, Alias("sj.PriorRequest")]
 public sealed record PriorRequest([property: Id(0)] double Weight, [property: Id(1)] PriorUnit Per, [property: Id(2)] string? Model)
 {
-    /// <summary>The request for a prior; null where it says nothing.</summary>
+    /// <summary>Creates the request for a prior; null if the prior is not used.</summary>
     /// <param name="reference">The id of the reference.</param>
     public static PriorRequest? Of(MatchPrior prior, string? reference) => !prior.IsUsed ? null
         : new PriorRequest(prior.Weight, prior.Per, prior.Of == PriorModel.Policy ? null : reference
             ?? throw new ArgumentException("a prior of the reference needs one", nameof(reference)));
 
-    /// <summary>What each sample's likelihood adds to its log-odds, in nats.</summary>
-    /// <param name="samples">Each with its log-probability as the policy sampled it.</param>
+    /// <summary>Computes the prior that is added to each sample's log-odds, in nats.</summary>
+    /// <param name="samples">The samples, each with the policy's log-probability from sampling.</param>
     /// <param name="score">Asks a policy replica; called only if the prior is another model's.</param>
     public async Task<IReadOnlyList<double>> Weigh(IReadOnlyList<(ResponseIds Ids, double LogProb)> samples,
         Func<LogProbsRequest, Task<LogProbsResponse>> score)

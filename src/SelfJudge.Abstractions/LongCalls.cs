@@ -4,9 +4,9 @@ using Orleans.Concurrency;
 namespace SelfJudge.Abstractions;
 
 /// <summary>
-/// Follows calls that compute for as long as they take. Orleans limits a call's duration from its sending, queueing included; these are
-/// limited by silence instead. Each carries a ticket, and its caller asks the grain now and then whether it is still working on it.
-/// Silence is counted in questions, so a machine that sleeps does not count its sleep.
+/// Monitors calls that may compute for any length of time. Orleans times a call from when it is sent, queueing included; these calls time
+/// out on silence instead. Each carries a ticket, and the caller periodically asks the grain whether it is still working on it. Silence is
+/// counted in missed checks, so the time that a machine spends asleep does not count.
 /// </summary>
 public sealed class LongCalls(LongCallOptions options) : IOutgoingGrainCallFilter
 {
@@ -18,7 +18,7 @@ public sealed class LongCalls(LongCallOptions options) : IOutgoingGrainCallFilte
 
     private static readonly TimeSpan Marked = TimeSpan.Parse(Limit, CultureInfo.InvariantCulture);
 
-    /// <summary>Whether a call is one of these.</summary>
+    /// <summary>Whether a call is marked as a long call.</summary>
     public static bool IsLong(IGrainCallContext call) => call.Request.GetDefaultResponseTimeout() == Marked;
 
     public Task Invoke(IOutgoingGrainCallContext context) => IsLong(context) ? Follow(context) : context.Invoke();
@@ -49,17 +49,17 @@ public sealed class LongCalls(LongCallOptions options) : IOutgoingGrainCallFilte
     }
 }
 
-/// <summary>How much silence ends a long call.</summary>
+/// <summary>The liveness checks that decide when a long call fails.</summary>
 public sealed record LongCallOptions
 {
-    /// <summary>How often its grain is asked for a sign of life.</summary>
+    /// <summary>The interval between liveness checks of the called grain.</summary>
     public TimeSpan Period { get; init; } = TimeSpan.FromSeconds(30);
 
-    /// <summary>How many signs in a row may be missed before the call fails.</summary>
+    /// <summary>How many checks in a row may be missed before the call fails.</summary>
     public int MissedSigns { get; init; } = 10;
 }
 
-/// <summary>What every grain answers to those who follow a long call.</summary>
+/// <summary>The grain extension through which every grain answers the liveness checks of long calls.</summary>
 [Alias("sj.ISignsOfLife")]
 public interface ISignsOfLife : IGrainExtension
 {

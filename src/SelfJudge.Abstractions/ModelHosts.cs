@@ -1,35 +1,35 @@
 namespace SelfJudge.Abstractions;
 
-/// <summary>Knows the cluster's model hosts. There is one, of key 0.</summary>
+/// <summary>Tracks the cluster's model hosts. A singleton grain with key 0.</summary>
 [Alias("sj.IModelHostsGrain")]
 public interface IModelHostsGrain : IGrainWithIntegerKey
 {
-    /// <summary>The names of the model hosts that are not dead, which are the keys of replica grains; in order, with those in doubt
-    /// last.</summary>
+    /// <summary>The names of the model hosts that are not dead, sorted, with suspect hosts last. They are the keys of the replica
+    /// grains.</summary>
     [Alias("List")]
     Task<IReadOnlyList<string>> List();
 
-    /// <summary>How each model host is that the cluster has or had.</summary>
+    /// <summary>The status of every current or former model host of the cluster.</summary>
     [Alias("GetStates")]
     Task<IReadOnlyList<ModelHostStatus>> GetStates();
 }
 
-/// <summary>How a model host is.</summary>
+/// <summary>The health of a model host.</summary>
 public enum ModelHostState
 {
-    /// <summary>It works, or would if it had anything to do.</summary>
+    /// <summary>The host is working, or idle and ready.</summary>
     Healthy,
 
-    /// <summary>Its device has stood still for some seconds, or nothing has been heard of it.</summary>
+    /// <summary>Its device has made no progress for some seconds, or its heartbeats are missing.</summary>
     Suspect,
 
-    /// <summary>Its silo has ended, or is as good as ended. Others do its work.</summary>
+    /// <summary>Its silo has left, its device hangs, or it has long been silent. Other hosts do its work.</summary>
     Dead,
 
-    /// <summary>It was dead, and its silo is back, but nothing has been heard of it yet.</summary>
+    /// <summary>The host was dead and its silo is back, but it has not sent a heartbeat yet.</summary>
     Restarting,
 
-    /// <summary>It has an earlier version of a model in training than the run's trainer, and takes that over before it samples.</summary>
+    /// <summary>Its copy of a model in training is older than the trainer's. It fetches the new version before it samples.</summary>
     Stale,
 }
 
@@ -47,19 +47,19 @@ public sealed record ModelHostStatus
     [Id(2)]
     public required string Silo { get; init; }
 
-    /// <summary>What it computes on; empty before it was heard of.</summary>
+    /// <summary>The host's device; empty before its first heartbeat.</summary>
     [Id(3)]
     public string Device { get; init; } = "";
 
-    /// <summary>Requests that it had not begun.</summary>
+    /// <summary>The number of requests that were waiting to start.</summary>
     [Id(4)]
     public int QueueLength { get; init; }
 
-    /// <summary>Since its last batch ended; null before the first.</summary>
+    /// <summary>The time since its last batch ended; null before the first.</summary>
     [Id(5)]
     public TimeSpan? SinceLastBatch { get; init; }
 
-    /// <summary>The models in training that it has, by run and stage, and how many steps made them what they are.</summary>
+    /// <summary>The versions (step counts) of its models in training, by run and stage.</summary>
     [Id(6)]
     public IReadOnlyDictionary<string, long> Versions { get; init; } = new Dictionary<string, long>();
 }

@@ -6,7 +6,7 @@ using SelfJudge.Preferences.Tournaments;
 
 namespace SelfJudge.Abstractions;
 
-/// <summary>What a prompt grain is to do: sample, have the completions compared or rewarded, in training hand over triplets.</summary>
+/// <summary>Asks a prompt grain to sample completions, have them compared or rewarded and, in training, send triplets.</summary>
 [GenerateSerializer, Immutable, Alias("sj.PromptRequest")]
 public sealed record PromptRequest
 {
@@ -30,7 +30,7 @@ public sealed record PromptRequest
     [Id(4)]
     public required string JudgeHost { get; init; }
 
-    /// <summary>The id of what judges or rewards on its host.</summary>
+    /// <summary>The id of the judge or reward model on its host.</summary>
     [Id(5)]
     public required string JudgeModel { get; init; }
 
@@ -42,7 +42,7 @@ public sealed record PromptRequest
     [Id(7)]
     public required int Samples { get; init; }
 
-    /// <summary>How they are drawn.</summary>
+    /// <summary>The options for sampling the completions.</summary>
     [Id(8)]
     public required SamplingOptions Sampling { get; init; }
 
@@ -50,15 +50,15 @@ public sealed record PromptRequest
     [Id(9)]
     public required ulong Seed { get; init; }
 
-    /// <summary>With it, the requests of all its prompts form device batches of fixed composition.</summary>
+    /// <summary>If set, the requests of all prompts in the cohort form device batches of fixed composition.</summary>
     [Id(16)] // 10 and 11 were its key and its size
     public Cohort? Cohort { get; init; }
 
-    /// <summary>What is handed over in training; null where the answer alone is wanted.</summary>
+    /// <summary>The triplets to send in training; null if only the answer is wanted.</summary>
     [Id(12)]
     public TripletRequest? Training { get; init; }
 
-    /// <summary>What is said of the completions.</summary>
+    /// <summary>How the completions are judged or rewarded.</summary>
     [Id(13)]
     public FeedbackKind Feedback { get; init; } = FeedbackKind.Tournament;
 
@@ -70,11 +70,11 @@ public sealed record PromptRequest
     [Id(15)]
     public PriorRequest? Prior { get; init; }
 
-    /// <summary>Which of them are compared where each is rewarded by its share of wins.</summary>
+    /// <summary>Which pairs of completions are compared when the reward is the share of wins.</summary>
     [Id(17)]
     public ComparisonStrategy Comparisons { get; init; }
 
-    /// <summary>The rules by which it is played (<see cref="Revisions"/>).</summary>
+    /// <summary>The revision of the rules for playing the prompt (<see cref="Revisions"/>).</summary>
     [Id(18)]
     public int Revision { get; init; } = Revisions.Latest;
 
@@ -101,13 +101,13 @@ public sealed record PromptRequest
     internal IReadOnlyList<string>? Stop { get; init; }
 }
 
-/// <summary>What is said of a prompt's completions: what in a stage's training judges its samples.</summary>
+/// <summary>How a stage judges or rewards a prompt's completions in training.</summary>
 public enum FeedbackKind
 {
     /// <summary>A bracket of pairwise judgments.</summary>
     Tournament,
 
-    /// <summary>Each is judged against one of them, and statistical rejection sampling accepts one (RSO).</summary>
+    /// <summary>Each completion is judged against one of the others, and statistical rejection sampling accepts one (RSO).</summary>
     RejectionSampling,
 
     /// <summary>A reward model scores each.</summary>
@@ -120,13 +120,13 @@ public enum FeedbackKind
     WinShare,
 }
 
-/// <summary>What becomes of a prompt's bracket in training.</summary>
+/// <summary>Specifies how a prompt's bracket is turned into triplets in training.</summary>
 /// <param name="RunId">The key of the trainer that gets the triplets.</param>
-/// <param name="Epoch">Of the trainer when it opened the stage.</param>
+/// <param name="Epoch">The epoch in which the trainer opened the stage.</param>
 /// <param name="PolicyVersion">The version that the step is to learn from.</param>
-/// <param name="MaxStaleness">Completions more versions older than <paramref name="PolicyVersion"/> are sampled again; null accepts
-/// any.</param>
-/// <param name="RequireAgreement">Comparisons whose two orders of presentation disagree make no preference.</param>
+/// <param name="MaxStaleness">Completions more than this many versions older than <paramref name="PolicyVersion"/> are sampled again; null
+/// accepts any.</param>
+/// <param name="RequireAgreement">Whether a comparison yields no preference if its two presentation orders disagree.</param>
 [GenerateSerializer, Immutable, Alias("sj.TripletRequest")]
 public sealed record TripletRequest(
     [property: Id(0)] string RunId,
@@ -138,14 +138,13 @@ public sealed record TripletRequest(
     [property: Id(5)] int? MaxStaleness,
     [property: Id(6)] bool RequireAgreement = false)
 {
-    /// <summary>This number of a step's first prompts also hand over all their samples and their bracket, for the run's
-    /// report.</summary>
+    /// <summary>How many of a step's first prompts also send all their samples and their bracket, for the run's report.</summary>
     [Id(8)]
     public int ShownPrompts { get; init; }
 }
 
 /// <summary>All samples of a prompt and their bracket.</summary>
-/// <param name="Bracket">Null where the method plays none.</param>
+/// <param name="Bracket">Null if the method plays no bracket.</param>
 [GenerateSerializer, Immutable, Alias("sj.ShownPrompt")]
 public sealed record ShownPrompt([property: Id(0)] IReadOnlyList<Completion> Completions, [property: Id(1)] Bracket? Bracket)
 {
@@ -154,9 +153,9 @@ public sealed record ShownPrompt([property: Id(0)] IReadOnlyList<Completion> Com
     public int[] PromptIds { get; init; } = [];
 }
 
-/// <summary>What came of a prompt.</summary>
+/// <summary>The result of playing a prompt.</summary>
 /// <param name="Bracket">Unplayed where no tournament was asked for.</param>
-/// <param name="Priors">What each completion's likelihood added to the judge's log-odds of it, in nats; null where the judge decided
+/// <param name="Priors">The likelihood prior added to the judge's log-odds of each completion, in nats; null if the judge decided
 /// alone.</param>
 [GenerateSerializer, Immutable, Alias("sj.PromptOutcome")]
 public sealed record PromptOutcome(
@@ -180,7 +179,7 @@ public sealed record PromptOutcome(
 [GenerateSerializer, Immutable, Alias("sj.Triplet")]
 public sealed record Triplet
 {
-    /// <summary>The match of the prompt's bracket, or after those the further one, that it comes from.</summary>
+    /// <summary>The index of the match that it comes from. Extra matches are numbered after those of the prompt's bracket.</summary>
     [Id(0)]
     public required int Match { get; init; }
 
@@ -206,7 +205,7 @@ public sealed record Triplet
     [Id(7)]
     public required string Prompt { get; init; }
 
-    /// <summary>What likelihood added to the judge's log-odds of the chosen completion, in nats; 0 where the judge decided alone.</summary>
+    /// <summary>The likelihood prior added to the chosen completion's log-odds, in nats; 0 if the judge decided alone.</summary>
     [Id(8)]
     public double Prior { get; init; }
 
@@ -214,16 +213,16 @@ public sealed record Triplet
     [Id(9)]
     public double? ReferenceChosen { get; init; }
 
-    /// <summary>The same of the rejected completion.</summary>
+    /// <summary>The reference's log-probability of the rejected completion, if the judge read it.</summary>
     [Id(10)]
     public double? ReferenceRejected { get; init; }
 
-    /// <summary>How probable the judge, with the prior, finds it that the chosen completion is the better one.</summary>
+    /// <summary>The probability that the chosen completion is the better one, according to the judge and the prior.</summary>
     public double Probability => MatchLabels.Probability(ChosenScore, RejectedScore, Prior);
 }
 
-/// <summary>All triplets of one prompt in one step: one event of the triplet stream. It is unique by run, stage, epoch, step and prompt;
-/// within it, each triplet by its match.</summary>
+/// <summary>All triplets of one prompt in one step: one event of the triplet stream. Run, stage, epoch, step and prompt identify the batch;
+/// the match identifies a triplet within it.</summary>
 [GenerateSerializer, Immutable, Alias("sj.TripletBatch")]
 public sealed record TripletBatch
 {
@@ -233,7 +232,7 @@ public sealed record TripletBatch
     [Id(1)]
     public required string Stage { get; init; }
 
-    /// <summary>The epoch of the trainer that asked for it. A run begun anew under the same path has another one.</summary>
+    /// <summary>The epoch of the trainer that requested the batch. A run restarted under the same path has a different epoch.</summary>
     [Id(11)]
     public required long Epoch { get; init; }
 
@@ -243,7 +242,7 @@ public sealed record TripletBatch
     [Id(3)]
     public required int PromptIndex { get; init; }
 
-    /// <summary>Whom to acknowledge.</summary>
+    /// <summary>The key of the prompt grain that receives the acknowledgement.</summary>
     [Id(4)]
     public required string PromptGrain { get; init; }
 
@@ -269,11 +268,11 @@ public sealed record TripletBatch
     [Id(10)]
     public int Inconsistent { get; init; }
 
-    /// <summary>What else the prompt's samples and matches say, by the names under which a step's means are logged.</summary>
+    /// <summary>Other metrics of the prompt's samples and matches, keyed by the names under which a step logs their means.</summary>
     [Id(12)]
     public IReadOnlyDictionary<string, double> Figures { get; init; } = new Dictionary<string, double>();
 
-    /// <summary>Null but for the prompts of <see cref="TripletRequest.ShownPrompts"/>.</summary>
+    /// <summary>Null except for the prompts of <see cref="TripletRequest.ShownPrompts"/>.</summary>
     [Id(13)]
     public ShownPrompt? Shown { get; init; }
 
@@ -286,15 +285,15 @@ public sealed record TripletBatch
     internal List<string>? Openings { get; init; }
 }
 
-/// <summary>A completion and what it is worth by the stage's feedback.</summary>
+/// <summary>A completion and its reward from the stage's feedback.</summary>
 [GenerateSerializer, Immutable, Alias("sj.RewardedCompletion")]
 public sealed record RewardedCompletion([property: Id(0)] int[] PromptIds, [property: Id(1)] Completion Completion,
     [property: Id(2)] double Reward, [property: Id(3)] string Prompt);
 
-/// <summary>What a prompt's completions looked like.</summary>
+/// <summary>Summary statistics of a prompt's completions.</summary>
 /// <param name="Stopped">How many ended with an end token.</param>
-/// <param name="NegativeLogProbSum">Over all their tokens; divided by <paramref name="Tokens"/>, an estimate of the policy's entropy per
-/// token.</param>
+/// <param name="NegativeLogProbSum">Summed over all their tokens. Divided by <paramref name="Tokens"/>, it estimates the policy's entropy
+/// per token.</param>
 [GenerateSerializer, Immutable, Alias("sj.CompletionSummary")]
 public sealed record CompletionSummary([property: Id(0)] int Count, [property: Id(1)] int Tokens, [property: Id(2)] int Shortest,
     [property: Id(3)] int Longest, [property: Id(4)] int Stopped, [property: Id(5)] double NegativeLogProbSum);

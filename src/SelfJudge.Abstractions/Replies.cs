@@ -28,15 +28,15 @@ public sealed record ReplyRequest(
     [Id(7)]
     public bool CutsPrompt { get; init; }
 
-    /// <summary>What changes the draws beyond <see cref="Sampling"/>; null if nothing does.</summary>
+    /// <summary>Logit adjustments in addition to <see cref="Sampling"/>; null if there are none.</summary>
     [Id(8)]
     public ReplySteering? Steering { get; init; }
 
-    /// <summary>The most log-probabilities that the echoes of all replies may have together. More are refused.</summary>
+    /// <summary>The limit on log-probabilities in the echoes of all replies together. A request for more is refused.</summary>
     [Id(9)]
     public int? MostEchoed { get; init; }
 
-    /// <summary>Special tokens that are written out, because they mark thoughts or calls of tools. All others have no text.</summary>
+    /// <summary>Special tokens that appear in the text because they mark thoughts or tool calls. All others are omitted.</summary>
     [Id(10)]
     public IReadOnlyList<string> Spelled { get; init; } = [];
 
@@ -54,8 +54,8 @@ public sealed record ReplyPrompt([property: Id(0)] IReadOnlyList<Turn>? Turns, [
     [property: Id(2)] int[]? Ids = null);
 
 /// <summary>A part of a reply, or a whole one.</summary>
-/// <param name="Sample">The place of its seed in the request.</param>
-/// <param name="Text">It never ends within a character, or with what may become a stop text.</param>
+/// <param name="Sample">The index of the reply's seed in the request.</param>
+/// <param name="Text">The piece's text. It never ends inside a character, or with the possible start of a stop text.</param>
 /// <param name="Tokens">Empty unless log-probabilities are wanted.</param>
 /// <param name="End">Null while the reply goes on.</param>
 [GenerateSerializer, Immutable, Alias("sj.ReplyPiece")]
@@ -66,7 +66,7 @@ public sealed record ReplyPiece([property: Id(0)] int Sample, [property: Id(1)] 
     [Id(4)]
     public bool IsEcho { get; init; }
 
-    /// <summary>One piece for each sample among some pieces, in the order of the samples.</summary>
+    /// <summary>Joins pieces into one for each sample, in the order of the samples.</summary>
     public static IReadOnlyList<ReplyPiece> Join(IEnumerable<ReplyPiece> pieces) =>
     [
         .. pieces.GroupBy(p => p.Sample).OrderBy(own => own.Key).Select(own =>
@@ -74,9 +74,9 @@ public sealed record ReplyPiece([property: Id(0)] int Sample, [property: Id(1)] 
     ];
 }
 
-/// <summary>What is known of a reply once it is whole.</summary>
-/// <param name="Ids">The prompt, and all that was sampled, with any end token or stop text.</param>
-/// <param name="LogProb">Of all that was sampled, in nats.</param>
+/// <summary>The details of a finished reply.</summary>
+/// <param name="Ids">The token ids of the prompt and of everything sampled, including any end token or stop text.</param>
+/// <param name="LogProb">The log-probability of all sampled tokens, in nats.</param>
 [GenerateSerializer, Immutable, Alias("sj.ReplyEnd")]
 public sealed record ReplyEnd([property: Id(0)] FinishReason Finish, [property: Id(1)] ResponseIds Ids, [property: Id(2)] double LogProb)
 {

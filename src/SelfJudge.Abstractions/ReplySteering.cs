@@ -19,7 +19,7 @@ public sealed record ReplySteering
     [Id(3), Setting("Leaves out tokens that are less likely than this share of the most likely one.", AtLeast = 0, AtMost = 1)]
     public double MinP { get; init; }
 
-    /// <summary>What is added to the logits of some tokens, by id.</summary>
+    /// <summary>The bias added to the logits of tokens, by token id.</summary>
     [Id(4)]
     public IReadOnlyDictionary<int, float>? LogitBias { get; init; }
 
@@ -31,11 +31,11 @@ public sealed record ReplySteering
     [Id(6)]
     public string? JsonSchema { get; init; }
 
-    /// <summary>What stands before the JSON, as in the call of a tool.</summary>
+    /// <summary>The text before the JSON, as in a tool call.</summary>
     [Id(7)]
     public string JsonOpening { get; init; } = "";
 
-    /// <summary>What stands behind the JSON.</summary>
+    /// <summary>The text after the JSON.</summary>
     [Id(8)]
     public string JsonClosing { get; init; } = "";
 
@@ -49,7 +49,7 @@ public sealed record ReplySteering
     /// <summary>Whether a grammar holds from the first token, which leaves no room for thoughts.</summary>
     internal bool IsBound => DemandsCall || JsonSchema is not null;
 
-    /// <summary>Itself, or null if it changes nothing, so that the faster usual draw is taken.</summary>
+    /// <summary>Validates the settings and returns them; null if they change nothing, so that faster default sampling is used.</summary>
     /// <exception cref="ArgumentException">A value is out of range.</exception>
     public ReplySteering? Checked() => SettingKeys.FindProblem(this) is { } problem ? throw new ArgumentException(problem)
         : this == new ReplySteering() ? null : this;

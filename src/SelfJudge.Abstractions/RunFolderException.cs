@@ -1,4 +1,4 @@
 namespace SelfJudge.Abstractions;
 
-/// <summary>A folder that a run cannot be made in, or that is not as the run left it; the message says what to do.</summary>
+/// <summary>A folder cannot hold a run, or has changed since the run left it. The message says what to do.</summary>
 public sealed class RunFolderException(string message) : IOException(message);

@@ -3,24 +3,24 @@ using System.Text;
 
 namespace SelfJudge.Abstractions;
 
-/// <summary>What a run is to a cluster: the key of its <see cref="IRunGrain"/>.</summary>
+/// <summary>Computes a run's id in a cluster: the key of its <see cref="IRunGrain"/>.</summary>
 public static class RunId
 {
     private const int MaxLinks = 40; // as Linux has it
 
     /// <summary>
-    /// The name of the run's folder, and a hash of where that really lies. By whatever links it is reached, it is one run; a copy of
-    /// it elsewhere is another.
+    /// The name of the run's folder plus a hash of its real path. All links to the folder give the same id; a copy of the folder elsewhere
+    /// gets a different one.
     /// </summary>
-    /// <exception cref="RunFolderException">The links of its path go round in circles.</exception>
+    /// <exception cref="RunFolderException">The links in the path form a cycle.</exception>
     public static string Of(string folder) =>
         $"{NameOf(folder)}-{Convert.ToHexStringLower(XxHash128.Hash(Encoding.UTF8.GetBytes(RealPath(folder))))[..16]}";
 
-    /// <summary>How people call the run: the folder's name.</summary>
+    /// <summary>The run's display name: the name of its folder.</summary>
     public static string NameOf(string folder) => Path.GetFileName(Path.TrimEndingDirectorySeparator(folder));
 
-    /// <summary>A path without any links; what is not there is taken by its name.</summary>
-    /// <exception cref="RunFolderException">Its links go round in circles.</exception>
+    /// <summary>Resolves all links in a path. Parts that do not exist are kept as written.</summary>
+    /// <exception cref="RunFolderException">The links form a cycle.</exception>
     public static string RealPath(string path)
     {
         var linksLeft = MaxLinks;

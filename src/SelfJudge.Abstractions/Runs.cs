@@ -5,13 +5,13 @@ namespace SelfJudge.Abstractions;
 /// <summary>What a run is doing, or how it ended; completed, cancelled and failed runs do nothing more by themselves.</summary>
 public enum RunState { Created, Running, Cancelling, Cancelled, Completed, Failed }
 
-/// <summary>A run to be made.</summary>
+/// <summary>A request to execute a run.</summary>
 /// <param name="Recipe">The resolved recipe as YAML.</param>
-/// <param name="Folder">Where everything that the run makes lands. A silo executes it that sees the folder, if there is one.</param>
+/// <param name="Folder">The folder for all of the run's output. A silo that sees the folder executes the run, if there is one.</param>
 [GenerateSerializer, Immutable, Alias("sj.RunRequest")]
 public sealed record RunRequest([property: Id(0)] string Recipe, [property: Id(1)] string Folder);
 
-/// <summary>Where a run stands.</summary>
+/// <summary>The status and progress of a run.</summary>
 [GenerateSerializer, Immutable, Alias("sj.RunStatus")]
 public sealed record RunStatus
 {
@@ -34,7 +34,7 @@ public sealed record RunStatus
     [Id(5)]
     public string Stage { get; init; } = "";
 
-    /// <summary>Its place, from 0, among <see cref="Stages"/>.</summary>
+    /// <summary>The zero-based index of that stage in <see cref="Stages"/>.</summary>
     [Id(6)]
     public int StageIndex { get; init; }
 
@@ -62,19 +62,19 @@ public sealed record RunStatus
     [Id(13)]
     public TripletCounts Triplets { get; init; } = TripletCounts.None;
 
-    /// <summary>What failed, or what there is to know, a line each.</summary>
+    /// <summary>Errors or other notices, one per line.</summary>
     [Id(14)]
     public string? Message { get; init; }
 
-    /// <summary>False where the run failed by its own recipe: to go on with it would end the same way.</summary>
+    /// <summary>False if the run failed because of its recipe, so that resuming it would fail the same way.</summary>
     [Id(15)]
     public bool CanResume { get; init; } = true;
 
-    /// <summary>What it does besides steps; null where it does nothing of that kind.</summary>
+    /// <summary>The run's current work other than steps; null if there is none.</summary>
     [Id(16)]
     public RunPhase? Phase { get; init; }
 
-    /// <summary>Its message, where that says what it is waiting for; else null.</summary>
+    /// <summary>The message, if it says what the run is waiting for; otherwise null.</summary>
     public string? Waiting => State == RunState.Running && Message?.StartsWith("waiting for ", StringComparison.Ordinal) == true
         ? Message : null;
 }

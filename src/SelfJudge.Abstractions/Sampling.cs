@@ -6,9 +6,9 @@ namespace SelfJudge.Abstractions;
 
 /// <summary>A sampled response.</summary>
 /// <param name="Ids">The tokens as sampled, which is what training uses. The end token is among them only if the policy emitted it.</param>
-/// <param name="LogProbs">Of each under the policy, untruncated at temperature 1, in nats.</param>
-/// <param name="PolicyVersion">Optimizer steps that the policy had behind it in its stage; 0 for a model that is not in training.</param>
-/// <param name="Text">For people and for the judge's template.</param>
+/// <param name="LogProbs">Each token's log-probability under the policy, untruncated at temperature 1, in nats.</param>
+/// <param name="PolicyVersion">The optimizer steps that the policy had made in its stage; 0 for a model that is not in training.</param>
+/// <param name="Text">The decoded text, for display and for the judge's template.</param>
 [GenerateSerializer, Immutable, Alias("sj.Completion")]
 public sealed record Completion(
     [property: Id(0)] int[] Ids,
@@ -18,7 +18,7 @@ public sealed record Completion(
     [property: Id(4)] long PolicyVersion,
     [property: Id(5)] string Text)
 {
-    /// <summary>What it says after its thoughts: empty if it never leaves them, and null if none were found or sought.</summary>
+    /// <summary>The text after the model's thoughts: empty if they never end, and null if none were found or looked for.</summary>
     [Id(6)]
     public string? Answer { get; init; }
 
@@ -29,7 +29,7 @@ public sealed record Completion(
     /// <summary>What a grader reads of it.</summary>
     internal string GradedText() => ThoughtMarks.Marked(Text, Parts?.Answer);
 
-    /// <summary>What a judge reads of it.</summary>
+    /// <summary>The text that a judge reads: the answer if there is one, otherwise the whole text.</summary>
     public string JudgedText() => Answer ?? Text;
 }
 
@@ -43,7 +43,7 @@ public sealed record SampleRequest(
     [property: Id(3)] SamplingOptions Sampling,
     [property: Id(4)] Cohort? Cohort)
 {
-    /// <summary>All completions but the first continue the first from a random place within this share of it; 0 turns that off.</summary>
+    /// <summary>Later completions branch off the first at a random point within this fraction of its length; 0 disables this.</summary>
     [Id(5)]
     public double Branch { get; init; }
 
@@ -66,9 +66,9 @@ public sealed record SampleRequest(
 public sealed record SampleResponse([property: Id(0)] int[] PromptIds, [property: Id(1)] IReadOnlyList<Completion> Completions,
     [property: Id(2)] string? Tokenizer = null);
 
-/// <summary>A response and what it answers.</summary>
+/// <summary>A response and its prompt.</summary>
 /// <param name="Turns">The dialogue up to the response.</param>
-/// <param name="Ids">Both as token ids, which are then taken as they stand; null where the texts are to be tokenized.</param>
+/// <param name="Ids">The token ids of both, used unchanged; null if the texts are to be tokenized.</param>
 [GenerateSerializer, Immutable, Alias("sj.GivenResponse")]
 public sealed record GivenResponse([property: Id(0)] IReadOnlyList<Turn> Turns, [property: Id(1)] string Response,
     [property: Id(2)] ResponseIds? Ids = null);
@@ -88,26 +88,26 @@ public sealed record LogProbsRequest([property: Id(0)] string Model, [property: 
 
 /// <summary>How likely one response is.</summary>
 /// <param name="LogProb">Summed over its tokens, in nats.</param>
-/// <param name="Tokens">Of the response.</param>
-/// <param name="PromptTokens">Before it, the begin token included.</param>
+/// <param name="Tokens">The number of tokens in the response.</param>
+/// <param name="PromptTokens">The number of tokens in the prompt, including the begin token.</param>
 [GenerateSerializer, Immutable, Alias("sj.ResponseLogProb")]
 public readonly record struct ResponseLogProb([property: Id(0)] double LogProb, [property: Id(1)] int Tokens,
     [property: Id(2)] int PromptTokens);
 
-/// <summary>In the order of the request.</summary>
+/// <summary>The log-probabilities of the responses, in the order of the request.</summary>
 /// <param name="MaxPositions">The longest sequence that the model was made for, in tokens; longer ones are computed all the same.</param>
 [GenerateSerializer, Immutable, Alias("sj.LogProbsResponse")]
 public sealed record LogProbsResponse([property: Id(0)] IReadOnlyList<ResponseLogProb> Responses, [property: Id(1)] int MaxPositions);
 
 /// <summary>A model that hosts can load. Exactly one of <see cref="Folder"/> and <see cref="Initial"/> is given.</summary>
-/// <param name="Id">What requests call it.</param>
+/// <param name="Id">The id by which requests refer to the model.</param>
 /// <param name="Folder">A Hugging Face model folder, or a PEFT adapter folder on top of <paramref name="BaseId"/>, on a file system that
 /// the host sees.</param>
 /// <param name="Initial">The shape of a model of random weights.</param>
-/// <param name="MaxLength">The longest sequence in tokens, where it is to be shorter than the model's positions.</param>
-/// <param name="MaxActiveSequences">Sequences that a worker generates from it at once, where that is to be fewer than the host's
-/// bound.</param>
-/// <param name="Date">What a dialogue template that asks for the time is told; null for the time at which the model is loaded.</param>
+/// <param name="MaxLength">The maximum sequence length in tokens, if it should be below the model's own limit.</param>
+/// <param name="MaxActiveSequences">The number of sequences that a worker generates from the model at once, if it should be below the
+/// host's limit.</param>
+/// <param name="Date">The current time as given to the dialogue template; null uses the time at which the model is loaded.</param>
 [GenerateSerializer, Immutable, Alias("sj.ModelReference")]
 public sealed record ModelReference(
     [property: Id(0)] string Id,

@@ -4,21 +4,21 @@ using Orleans.Serialization;
 
 namespace SelfJudge.Abstractions;
 
-/// <summary>What silos and the clients of their cluster have to agree on.</summary>
+/// <summary>The settings that the silos and clients of a cluster must share.</summary>
 public static class SelfJudgeCluster
 {
-    /// <summary>Cluster id and service id of silos that are given no others.</summary>
+    /// <summary>The default cluster id and service id.</summary>
     public const string DefaultId = "selfjudge";
 
     /// <summary>The key in a call's <see cref="RequestContext"/> by which model hosts tell callers apart, to share their time.</summary>
     public const string CallerKey = "sj.caller";
 
-    /// <summary>This program's version. Silos and consoles of one cluster have the same.</summary>
+    /// <summary>This program's version. All silos and consoles of a cluster must have the same one.</summary>
     public static string Version { get; } = typeof(SelfJudgeCluster).Assembly.GetName().Version!.ToString(3);
 
     /// <summary>
-    /// Lets our exceptions travel between processes as what they are. Silos have it; a client of the cluster needs it too. One whose
-    /// type the client does not have keeps its message. A grain that falls silent is reported too (<see cref="LongCalls"/>).
+    /// Makes our exceptions keep their types across processes. Silos already call this; clients must call it too. An exception whose type
+    /// the client lacks keeps its message. Also detects grains that stop responding (<see cref="LongCalls"/>).
     /// </summary>
     public static IServiceCollection AddSelfJudgeExceptions(this IServiceCollection services)
     {

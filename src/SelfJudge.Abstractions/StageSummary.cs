@@ -29,19 +29,18 @@ public sealed record StageSummary
     [Id(6)]
     public required long TrainedParameters { get; init; }
 
-    /// <summary>What its model was trained on, among so many workers.</summary>
+    /// <summary>The device on which the stage's model was trained.</summary>
     [Id(7)]
     public required string Device { get; init; }
 
     [Id(8)]
     public required int Workers { get; init; }
 
-    /// <summary>The hash of the seal on its model; null where an earlier version of this program left one without.</summary>
+    /// <summary>The hash of the seal on its model; null if an earlier version of this program left the model unsealed.</summary>
     [Id(9)]
     public string? Seal { get; init; }
 
-    /// <summary>Figures of the judge that it learned from, measured on held-out pairs before its first step; null where it was not
-    /// measured.</summary>
+    /// <summary>Metrics of the stage's judge on held-out pairs before the first step; null if it was not measured.</summary>
     [Id(10)]
     public IReadOnlyDictionary<string, double>? JudgeCheck { get; init; }
 

@@ -9,7 +9,7 @@ namespace SelfJudge.Abstractions;
 // Turns, sampling options, cohorts, verdicts, brackets and counts of triplets are plain types that know no Orleans. These are the
 // forms in which they travel.
 
-/// <summary>A turn of a dialogue as it travels.</summary>
+/// <summary>The serialized form of a dialogue turn.</summary>
 [GenerateSerializer, Immutable, Alias("sj.Turn")]
 public record struct TurnSurrogate([property: Id(0)] Role Role, [property: Id(1)] string Content)
 {
@@ -23,7 +23,7 @@ public record struct TurnSurrogate([property: Id(0)] Role Role, [property: Id(1)
     public string? VariablesJson { get; set; }
 }
 
-/// <summary>Turns a <see cref="Turn"/> into the form that travels, and back.</summary>
+/// <summary>Converts a <see cref="Turn"/> to its serialized form and back.</summary>
 [RegisterConverter]
 public sealed class TurnConverter : IConverter<Turn, TurnSurrogate>
 {
@@ -39,11 +39,11 @@ public sealed class TurnConverter : IConverter<Turn, TurnSurrogate>
         new(value.Role, value.Content) { Row = value.Row, ToolJson = value.ToolJson, VariablesJson = value.VariablesJson };
 }
 
-/// <summary>A cohort as it travels.</summary>
+/// <summary>The serialized form of a cohort.</summary>
 [GenerateSerializer, Immutable, Alias("sj.BatchMembership")]
 public record struct CohortSurrogate([property: Id(0)] string Key, [property: Id(1)] int Size, [property: Id(2)] int Ordinal);
 
-/// <summary>Turns a <see cref="Cohort"/> into the form that travels, and back.</summary>
+/// <summary>Converts a <see cref="Cohort"/> to its serialized form and back.</summary>
 [RegisterConverter]
 public sealed class CohortConverter : IConverter<Cohort, CohortSurrogate>
 {
@@ -52,12 +52,12 @@ public sealed class CohortConverter : IConverter<Cohort, CohortSurrogate>
     public CohortSurrogate ConvertToSurrogate(in Cohort value) => new(value.Key, value.Size, value.Ordinal);
 }
 
-/// <summary>Sampling options as they travel.</summary>
+/// <summary>The serialized form of sampling options.</summary>
 [GenerateSerializer, Immutable, Alias("sj.SamplingOptions")]
 public record struct SamplingOptionsSurrogate(
     [property: Id(0)] double Temperature, [property: Id(1)] double TopP, [property: Id(2)] int TopK, [property: Id(3)] int MaxNewTokens);
 
-/// <summary>Turns <see cref="SamplingOptions"/> into the form that travels, and back.</summary>
+/// <summary>Converts <see cref="SamplingOptions"/> to the serialized form and back.</summary>
 [RegisterConverter]
 public sealed class SamplingOptionsConverter : IConverter<SamplingOptions, SamplingOptionsSurrogate>
 {
@@ -68,11 +68,11 @@ public sealed class SamplingOptionsConverter : IConverter<SamplingOptions, Sampl
         new(value.Temperature, value.TopP, value.TopK, value.MaxNewTokens);
 }
 
-/// <summary>The probabilities of both judge tokens as they travel, each in [0, 1].</summary>
+/// <summary>The serialized form of the probabilities of both judge tokens, each in [0, 1].</summary>
 [GenerateSerializer, Alias("sj.JudgeProbabilities")]
 public record struct JudgeProbabilitiesSurrogate([property: Id(0)] double A, [property: Id(1)] double B);
 
-/// <summary>Turns <see cref="JudgeProbabilities"/> into the form that travels, and back.</summary>
+/// <summary>Converts <see cref="JudgeProbabilities"/> to the serialized form and back.</summary>
 [RegisterConverter]
 public sealed class JudgeProbabilitiesConverter : IConverter<JudgeProbabilities, JudgeProbabilitiesSurrogate>
 {
@@ -81,7 +81,7 @@ public sealed class JudgeProbabilitiesConverter : IConverter<JudgeProbabilities,
     public JudgeProbabilitiesSurrogate ConvertToSurrogate(in JudgeProbabilities value) => new(value.A, value.B);
 }
 
-/// <summary>A template's judgment as it travels: the principle, null for an overall template, and both orders.</summary>
+/// <summary>The serialized form of a template's judgment: the principle (null for an overall template) and both orders.</summary>
 [GenerateSerializer, Alias("sj.TemplateJudgment")]
 public record struct TemplateJudgmentSurrogate([property: Id(0)] string? Principle, [property: Id(1)] JudgeProbabilities Forward,
     [property: Id(2)] JudgeProbabilities Swapped)
@@ -93,7 +93,7 @@ public record struct TemplateJudgmentSurrogate([property: Id(0)] string? Princip
     public double? GradeSecond { get; set; }
 }
 
-/// <summary>Turns a <see cref="TemplateJudgment"/> into the form that travels, and back.</summary>
+/// <summary>Converts a <see cref="TemplateJudgment"/> to its serialized form and back.</summary>
 [RegisterConverter]
 public sealed class TemplateJudgmentConverter : IConverter<TemplateJudgment, TemplateJudgmentSurrogate>
 {
@@ -105,7 +105,7 @@ public sealed class TemplateJudgmentConverter : IConverter<TemplateJudgment, Tem
         new(value.Principle, value.Forward, value.Swapped) { GradeFirst = value.GradeFirst, GradeSecond = value.GradeSecond };
 }
 
-/// <summary>A verdict travels with what it came to: an oracle's has no judgments from which that would follow.</summary>
+/// <summary>The serialized form of a verdict. It includes the outcome, because an oracle's verdict has no judgments.</summary>
 [GenerateSerializer, Alias("sj.Verdict")]
 public record struct VerdictSurrogate([property: Id(0)] List<TemplateJudgment> Judgments, [property: Id(1)] int Winner,
     [property: Id(2)] int VotesFirst, [property: Id(3)] int VotesSecond, [property: Id(4)] double ScoreFirst,
@@ -119,7 +119,7 @@ public record struct VerdictSurrogate([property: Id(0)] List<TemplateJudgment> J
     public double? LogProbSecond { get; set; }
 }
 
-/// <summary>Turns a <see cref="Verdict"/> into the form that travels, and back.</summary>
+/// <summary>Converts a <see cref="Verdict"/> to its serialized form and back.</summary>
 [RegisterConverter]
 public sealed class VerdictConverter : IConverter<Verdict, VerdictSurrogate>
 {
@@ -137,12 +137,12 @@ public sealed class VerdictConverter : IConverter<Verdict, VerdictSurrogate>
         { LogProbFirst = value.LogProbFirst, LogProbSecond = value.LogProbSecond };
 }
 
-/// <summary>A match as it travels: its round, from 0, its two completions and the winner by index, and the verdict.</summary>
+/// <summary>The serialized form of a match: its zero-based round, its two completions and winner by index, and the verdict.</summary>
 [GenerateSerializer, Alias("sj.Match")]
 public record struct MatchSurrogate([property: Id(0)] int Round, [property: Id(1)] int First, [property: Id(2)] int Second,
     [property: Id(3)] int Winner, [property: Id(4)] Verdict Verdict);
 
-/// <summary>Turns a <see cref="Match"/> into the form that travels, and back.</summary>
+/// <summary>Converts a <see cref="Match"/> to its serialized form and back.</summary>
 [RegisterConverter]
 public sealed class MatchConverter : IConverter<Match, MatchSurrogate>
 {
@@ -152,13 +152,13 @@ public sealed class MatchConverter : IConverter<Match, MatchSurrogate>
     public MatchSurrogate ConvertToSurrogate(in Match value) => new(value.Round, value.First, value.Second, value.Winner, value.Verdict);
 }
 
-/// <summary>A bracket as it travels, with the matches played so far.</summary>
+/// <summary>The serialized form of a bracket, with the matches played so far.</summary>
 [GenerateSerializer, Alias("sj.Bracket")]
 public record struct BracketSurrogate([property: Id(0)] int[] Seeding, [property: Id(1)] int[] Standing,
     [property: Id(2)] List<Match> Matches, [property: Id(3)] int Round,
     [property: Id(4)] List<Match> Further, [property: Id(5)] ulong Seed);
 
-/// <summary>Turns a <see cref="Bracket"/> into the form that travels, and back.</summary>
+/// <summary>Converts a <see cref="Bracket"/> to its serialized form and back.</summary>
 [RegisterConverter]
 public sealed class BracketConverter : IConverter<Bracket, BracketSurrogate>
 {
@@ -174,13 +174,13 @@ public sealed class BracketConverter : IConverter<Bracket, BracketSurrogate>
         [.. value.Further], value.Seed);
 }
 
-/// <summary>Counts of triplets as they travel.</summary>
+/// <summary>The serialized form of triplet counts.</summary>
 [GenerateSerializer, Immutable, Alias("sj.TripletCounts")]
 public record struct TripletCountsSurrogate([property: Id(0)] long Made, [property: Id(1)] long Trained,
     [property: Id(2)] long StaleRefused, [property: Id(3)] long IdenticalSkipped, [property: Id(4)] long DuplicatesDropped,
     [property: Id(5)] long InconsistentSkipped);
 
-/// <summary>Turns <see cref="TripletCounts"/> into the form that travels, and back.</summary>
+/// <summary>Converts <see cref="TripletCounts"/> to the serialized form and back.</summary>
 [RegisterConverter]
 public sealed class TripletCountsConverter : IConverter<TripletCounts, TripletCountsSurrogate>
 {

@@ -7,9 +7,9 @@ using Microsoft.AspNetCore.Connections;
 namespace SelfJudge.Abstractions;
 
 /// <summary>
-/// The secret that one user's silos and clients share, in a file that only this user can read. A process that opens a connection to
-/// a silo proves that he has it, and the silo proves the same, before a call passes. The secret itself is never sent, so that nothing is
-/// gained by waiting at the port of a silo that has ended.
+/// The secret that one user's silos and clients share, in a file that only this user can read. On each connection, the caller and the silo
+/// both prove that they have it before any call. The secret itself is never sent, so an attacker gains nothing by listening on the port of
+/// a silo that has exited.
 /// </summary>
 public sealed class UserSecret : Credentials
 {
@@ -31,12 +31,12 @@ public sealed class UserSecret : Credentials
 
     private UserSecret(byte[] secret, string file) => (_secret, _file) = (secret, file);
 
-    /// <summary>This user's secret; it is made where there is none yet.</summary>
-    /// <exception cref="IOException">It cannot be kept, or others can use it.</exception>
+    /// <summary>Loads this user's secret, and creates it if there is none yet.</summary>
+    /// <exception cref="IOException">The secret cannot be stored, or other users can access it.</exception>
     public static UserSecret Open() => Open(UsersFile);
 
-    /// <summary>This user's secret, or where he has no place for one, another that no other process knows.</summary>
-    /// <exception cref="IOException">Others can use it.</exception>
+    /// <summary>Loads or creates this user's secret. If it cannot be stored, returns a random one that only this process knows.</summary>
+    /// <exception cref="IOException">Other users can access the secret.</exception>
     public static UserSecret OpenOrMake() =>
         File.Exists(UsersFile) || Make(UsersFile) is null ? Open() : new UserSecret(RandomNumberGenerator.GetBytes(Size), UsersFile);
 
@@ -59,7 +59,7 @@ public sealed class UserSecret : Credentials
             : throw new IOException($"{file} is the secret of your silos, and is damaged: delete it, and a new one is made");
     }
 
-    /// <summary>Another secret, for one purpose, that tells nothing of this one.</summary>
+    /// <summary>Derives a key for one purpose. The key reveals nothing about this secret.</summary>
     public byte[] Derive(string purpose) =>
         HKDF.DeriveKey(HashAlgorithmName.SHA256, _secret, Size, info: Encoding.UTF8.GetBytes(purpose));
 

@@ -3,8 +3,8 @@ using System.Collections;
 namespace SelfJudge.ChatTemplates;
 
 /// <summary>
-/// The Jinja template by which a model was taught dialogues (<c>chat_template</c>). It is rendered as transformers does it, by an
-/// interpreter that has neither files nor reflection, and limits for work, depth and memory.
+/// The Jinja template that formats a model's dialogues (<c>chat_template</c>). It renders as in transformers, using an interpreter that has
+/// no access to files or reflection and that limits work, depth and memory.
 /// </summary>
 public sealed class ChatTemplate
 {
@@ -18,10 +18,10 @@ public sealed class ChatTemplate
         _length = length;
     }
 
-    /// <summary>Whether it says, by <c>generation</c> blocks, what of a dialogue the assistant wrote.</summary>
+    /// <summary>Whether the template marks the assistant's text with <c>generation</c> blocks.</summary>
     public bool HasGeneration { get; }
 
-    /// <exception cref="ChatTemplateException">It is not one; the message names the line.</exception>
+    /// <exception cref="ChatTemplateException">The source is not a valid template; the message names the line.</exception>
     public static ChatTemplate Parse(string source)
     {
         try
@@ -36,11 +36,11 @@ public sealed class ChatTemplate
     }
 
     /// <param name="variables">
-    /// What the template can ask for: <c>messages</c>, <c>add_generation_prompt</c>, <c>bos_token</c> and the like. Values are null,
-    /// flags, numbers, texts, lists, and mappings from names. Text is the template's own unless it is
-    /// <see cref="MarkedText.Content">marked</see> as written by someone.
+    /// The template's variables: <c>messages</c>, <c>add_generation_prompt</c>, <c>bos_token</c> and the like. Values are null, booleans,
+    /// numbers, strings, lists, and maps with string keys. Text counts as part of the template unless it is
+    /// <see cref="MarkedText.Content">marked</see> as dialogue content.
     /// </param>
-    /// <param name="now">What <c>strftime_now</c> tells.</param>
+    /// <param name="now">The time that <c>strftime_now</c> formats.</param>
     /// <exception cref="ChatTemplateException">It cannot be rendered, or refuses the dialogue; the message names the line.</exception>
     public MarkedText Render(IReadOnlyDictionary<string, object?> variables, DateTimeOffset now)
     {

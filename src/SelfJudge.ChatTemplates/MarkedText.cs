@@ -1,16 +1,16 @@
 namespace SelfJudge.ChatTemplates;
 
-/// <summary>What is known of a character of rendered text besides what it is.</summary>
+/// <summary>Flags that record where a character of rendered text came from.</summary>
 [Flags]
 public enum TextMarks : byte
 {
-    /// <summary>It stands in the template.</summary>
+    /// <summary>The character comes from the template.</summary>
     None = 0,
 
-    /// <summary>Someone wrote it in the dialogue: the spelling of a special token in it is text like any other.</summary>
+    /// <summary>The character is dialogue content, in which the spelling of a special token is ordinary text.</summary>
     Content = 1,
 
-    /// <summary>It stands within a <c>generation</c> block: the model is to learn it.</summary>
+    /// <summary>The character is inside a <c>generation</c> block, so the model is trained on it.</summary>
     Generation = 2,
 }
 
@@ -28,16 +28,16 @@ public sealed class MarkedText
     /// <summary>The text alone.</summary>
     public string Value { get; }
 
-    /// <summary>The text in order, by marks; nothing for an empty one.</summary>
+    /// <summary>The runs of equally marked characters, in order; none for an empty text.</summary>
     public IEnumerable<TextRun> Runs => Stretches(0, Value.Length).Select(r => new TextRun(Value[r.Start..r.End], r.Marks));
 
-    /// <summary>What someone wrote in a dialogue.</summary>
+    /// <summary>Marks a text as dialogue content.</summary>
     public static MarkedText Content(string text) => new(text, (text.Length, TextMarks.Content));
 
-    /// <summary>Text that the template may take for its own, special tokens included.</summary>
+    /// <summary>Converts a string to text that counts as part of the template, including its special tokens.</summary>
     public static implicit operator MarkedText(string text) => new(text, (text.Length, TextMarks.None));
 
-    /// <summary>One text after the other, each with its marks.</summary>
+    /// <summary>Concatenates two texts, keeping the marks of each.</summary>
     public static MarkedText operator +(MarkedText first, MarkedText second) =>
         new MarkedTextBuilder(new WorkLimit(first.Value.Length, second.Value.Length)).Append(first).Append(second).ToText();
 

@@ -5,20 +5,20 @@ using System.Text;
 
 namespace SelfJudge.CommandLine;
 
-/// <summary>Runs a program's commands: one clear line for whatever goes wrong, and an end in order where one is asked for.</summary>
+/// <summary>Runs a program's commands. Reports any error in one clear line, and shuts down gracefully on request.</summary>
 public static class CommandLineProgram
 {
     public const int Failed = 1;
 
-    /// <summary>Stopped in order, because somebody wished it.</summary>
+    /// <summary>The exit code after a graceful stop on request.</summary>
     public const int Cancelled = 3;
 
     /// <summary>An option of every command.</summary>
     public static Option<bool> Verbose { get; } =
         new("--verbose") { Description = "Log to the console, and show the stack trace of an error.", Recursive = true };
 
-    /// <summary>Parses, and carries out what is asked for. Returns the exit code.</summary>
-    /// <param name="explain">What to tell the user of an exception that is no error of the program; null for one that is.</param>
+    /// <summary>Parses the arguments and runs the command. Returns the exit code.</summary>
+    /// <param name="explain">Returns the user's message for an expected exception; null for one that is a bug in the program.</param>
     public static async Task<int> Run(RootCommand root, string[] arguments, Func<Exception, string?> explain)
     {
         // The code pages of Windows cannot hold all that a model writes.
@@ -74,7 +74,7 @@ public static class CommandLineProgram
         }
     }
 
-    /// <summary>What is said of a word that a command does not take.</summary>
+    /// <summary>The error message for a word that a command does not accept.</summary>
     /// <param name="missing">A required option that was not given.</param>
     public static string Unknown(string word, Command command, Option? missing = null)
     {

@@ -4,7 +4,7 @@ using SelfJudge.Preferences.Yaml;
 
 namespace SelfJudge.CommandLine;
 
-/// <summary>Options that a YAML file gives: its line <c>silo-port: 11111</c> is <c>--silo-port 11111</c>.</summary>
+/// <summary>Reads options from a YAML file: the line <c>silo-port: 11111</c> means <c>--silo-port 11111</c>.</summary>
 public static class ConfigurationFile
 {
     /// <summary>The option that names the file.</summary>
@@ -13,11 +13,11 @@ public static class ConfigurationFile
         Description = "A YAML file of options, such as 'silo-port: 11111'. The command line and the environment override it."
     };
 
-    /// <summary>A program's arguments, and behind them the options of the file that they name, but for those that they give
-    /// themselves.</summary>
+    /// <summary>Appends the options from the configuration file that the arguments name. Options already in the arguments take
+    /// precedence.</summary>
     /// <exception cref="IOException">The file cannot be read.</exception>
-    /// <exception cref="InvalidDataException">It is no YAML, or has what is no option or cannot be its value; the message names file and
-    /// line.</exception>
+    /// <exception cref="InvalidDataException">The file is not valid YAML, or has an unknown option or an invalid value; the message names
+    /// file and line.</exception>
     public static string[] AddTo(string[] arguments, RootCommand command)
     {
         var given = Parse(command, arguments);

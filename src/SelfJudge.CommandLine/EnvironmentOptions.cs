@@ -2,13 +2,12 @@ using System.Collections;
 
 namespace SelfJudge.CommandLine;
 
-/// <summary>Options that the environment gives: <c>SELFJUDGE__SILO_PORT=11111</c> is <c>--silo-port 11111</c>.</summary>
+/// <summary>Reads options from the environment: <c>SELFJUDGE__SILO_PORT=11111</c> means <c>--silo-port 11111</c>.</summary>
 public static class EnvironmentOptions
 {
     private const string Prefix = "SELFJUDGE__";
 
-    /// <summary>A program's arguments, and behind them the options of the environment that are not among them. A variable that is empty
-    /// gives none.</summary>
+    /// <summary>Appends the options from the environment that are not already in the arguments. Empty variables are ignored.</summary>
     public static string[] AddTo(string[] arguments) => AddTo(arguments, Environment.GetEnvironmentVariables());
 
     internal static string[] AddTo(string[] arguments, IDictionary environment) =>

@@ -9,20 +9,20 @@ using SelfJudge.Preferences.Settings;
 
 namespace SelfJudge.CommandLine;
 
-/// <summary>Options whose values are checked where they are given: one error names the option, the value and what it takes, and the help
-/// says the same.</summary>
+/// <summary>Creates options that are validated during parsing. An error names the option, the value and the accepted values, which the help
+/// also lists.</summary>
 public static class Options
 {
     private static readonly (string Unit, decimal Bytes)[] Units =
         [("KiB", 1L << 10), ("MiB", 1L << 20), ("GiB", 1L << 30), ("TiB", 1L << 40), ("KB", 1e3m), ("MB", 1e6m), ("GB", 1e9m),
             ("TB", 1e12m)];
 
-    /// <summary>The meaning and range of a recipe's key, for an option that stands in its place.</summary>
+    /// <summary>The description and range of a recipe key, for an option that corresponds to it.</summary>
     public static SettingAttribute SettingOf<T>(string property) =>
         typeof(T).GetProperty(property)!.GetCustomAttribute<SettingAttribute>()!;
 
     /// <summary>A number that has a default.</summary>
-    /// <param name="meaning">In place of the setting's.</param>
+    /// <param name="meaning">Replaces the setting's description.</param>
     public static Option<T> Number<T>(string name, SettingAttribute setting, T byDefault, string? meaning = null) where T : struct,
         INumber<T> =>
         new(name)
@@ -52,7 +52,7 @@ public static class Options
         return option;
     }
 
-    /// <summary>The words of an enumeration.</summary>
+    /// <summary>The names of an enum's values, in lower case.</summary>
     public static IReadOnlyList<string> NamesOf<T>() where T : struct, Enum => [.. Enum.GetNames<T>().Select(n => n.ToLowerInvariant())];
 
     /// <summary>A size in bytes, such as 80GB; GB is 10⁹ bytes, GiB 2³⁰.</summary>
@@ -72,14 +72,14 @@ public static class Options
             },
         };
 
-    /// <summary>HOST:PORT, PORT from 1 to 65535; null for what is none.</summary>
+    /// <summary>Parses HOST:PORT, with PORT from 1 to 65535; null if the text is not such an address.</summary>
     public static DnsEndPoint? ParseAddress(string text) =>
         !text.Contains('/', StringComparison.Ordinal) && text.LastIndexOf(':') is > 0 and var colon
             && ushort.TryParse(text[(colon + 1)..], NumberStyles.None, CultureInfo.InvariantCulture, out var port) && port > 0
             ? new DnsEndPoint(text[..colon] is ['[', _, .., ']'] ? text[1..(colon - 1)] : text[..colon], port) : null;
 
-    /// <summary>Has an option's or argument's values checked as they are parsed.</summary>
-    /// <param name="problem">What is wrong with a value; null where nothing is.</param>
+    /// <summary>Validates an option's or argument's values during parsing.</summary>
+    /// <param name="problem">Returns the error for a value; null if the value is valid.</param>
     public static void Refuse(SymbolResult result, Func<string, string?> problem)
     {
         var name = result switch { OptionResult option => option.Option.Name, ArgumentResult argument => argument.Argument.Name, _ => "" };

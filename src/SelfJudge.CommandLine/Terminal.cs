@@ -3,8 +3,8 @@ using System.Text;
 namespace SelfJudge.CommandLine;
 
 /// <summary>
-/// The process's standard output and error. What is printed for a person goes through <see cref="VisibleText"/>, wherever
-/// it goes; what is printed as data goes out exactly as it is, unless it goes to a terminal.
+/// The process's standard output and error. Text for people is always escaped by <see cref="VisibleText"/>. Data is written unchanged,
+/// unless it goes to a terminal.
 /// </summary>
 public static class Terminal
 {
@@ -12,8 +12,8 @@ public static class Terminal
 
     private static volatile bool _isGone;
 
-    /// <summary>For data that another program may read: exact in a file or a pipe, and UTF-8 there whatever the terminal's
-    /// language.</summary>
+    /// <summary>The writer for data that another program may read. In a file or pipe it is unchanged and UTF-8, regardless of the
+    /// locale.</summary>
     public static TextWriter Data { get; } = Console.IsOutputRedirected
         ? new StreamWriter(Console.OpenStandardOutput(), new UTF8Encoding(encoderShouldEmitUTF8Identifier: false))
         {
@@ -22,10 +22,10 @@ public static class Terminal
         }
         : new TerminalWriter(Console.Out, isTerminal: true, isVisible: true);
 
-    /// <summary>For who makes the controls of a terminal itself, and everything else visible.</summary>
+    /// <summary>The unescaped writer, for callers that emit terminal control sequences and escape all other text themselves.</summary>
     public static TextWriter Controls => Raw;
 
-    /// <summary>Lets all that <see cref="Console"/> prints be visible. To be called before anything is printed.</summary>
+    /// <summary>Escapes control characters in everything that <see cref="Console"/> prints. Call it before printing anything.</summary>
     public static void Guard()
     {
         _ = Data;

@@ -4,13 +4,13 @@ using System.Runtime.InteropServices;
 namespace SelfJudge.CommandLine;
 
 /// <summary>
-/// The wish to end, by Ctrl-C, SIGTERM or SIGHUP. The first asks for an orderly end, however long what is under way
-/// takes: to leave by <c>exit</c> under a native computation crashes. A further Ctrl-C or SIGTERM ends the process at
-/// once, without any clean-up, as <c>kill -9</c> would: whatever counts is on disk by then.
+/// Handles Ctrl-C, SIGTERM and SIGHUP. The first signal requests a graceful shutdown, however long the current work takes, because calling
+/// <c>exit</c> during a native computation crashes. A second Ctrl-C or SIGTERM ends the process at once without clean-up, like
+/// <c>kill -9</c>; everything important is on disk by then.
 /// </summary>
 public sealed class Termination : IDisposable
 {
-    /// <summary>What to do about an orderly end that takes too long.</summary>
+    /// <summary>The hint shown when a graceful shutdown takes too long.</summary>
     public const string AtOnce = "press Ctrl-C again to end at once";
 
     private const int Interrupt = 2, Terminate = 15;
@@ -29,8 +29,8 @@ public sealed class Termination : IDisposable
     /// <summary>Cancelled by the first signal.</summary>
     public CancellationToken Token => _stop.Token;
 
-    /// <summary>Whether somebody says what an orderly end waits for, and <see cref="AtOnce"/>; else that is said here in general words,
-    /// once the wait is felt.</summary>
+    /// <summary>Whether other code tells the user what the shutdown is waiting for, along with <see cref="AtOnce"/>. If not, this class
+    /// prints a generic message after a second.</summary>
     public static bool IsExplained { get; set; }
 
     /// <summary>Whether this process has been asked to end.</summary>
@@ -65,7 +65,7 @@ public sealed class Termination : IDisposable
             await Console.Error.WriteLineAsync($"stopping when what is under way has ended; {AtOnce}");
     }
 
-    /// <summary>Ends the process without any clean-up: no crash and no hang, whatever its other threads compute.</summary>
+    /// <summary>Ends the process without clean-up. It neither crashes nor hangs, even while other threads are computing.</summary>
     public static void EndNow(int code)
     {
         Terminal.ShowCursor();

@@ -2,10 +2,10 @@ using System.CommandLine;
 
 namespace SelfJudge.CommandLine;
 
-/// <summary>The PEM files by which a silo or a client is let into a cluster over machines.</summary>
+/// <summary>The PEM files with which a silo or client authenticates to a multi-machine cluster.</summary>
 public sealed record TlsFiles(string Certificate, string Key, string Authority);
 
-/// <summary>The options that name them; all three or none.</summary>
+/// <summary>The options that name the TLS files. Either all three or none must be given.</summary>
 public sealed class TlsOptions
 {
     private readonly Option<string?>[] _files =
@@ -26,7 +26,7 @@ public sealed class TlsOptions
         });
     }
 
-    /// <summary>Null where none is given.</summary>
+    /// <summary>The files that the options name; null if none is given.</summary>
     public TlsFiles? Get(ParseResult parse) => parse.GetValue(_files[0]) is null ? null
         : new TlsFiles(PathOf(parse, 0), PathOf(parse, 1), PathOf(parse, 2));
 

@@ -3,7 +3,7 @@ using System.Text;
 
 namespace SelfJudge.CommandLine;
 
-/// <summary>Text that others wrote, made safe to show: what a terminal would obey instead of showing is spelled out.</summary>
+/// <summary>Makes untrusted text safe to display, by escaping the control characters that a terminal would interpret.</summary>
 public static class VisibleText
 {
     // C0 but line end and tab, DEL, C1, and what turns the direction of writing.
@@ -11,7 +11,7 @@ public static class VisibleText
         [.. Enumerable.Range(0, 0x20).Where(c => c is not ('\n' or '\t')).Concat(Enumerable.Range(0x7F, 0x21))
         .Concat(Enumerable.Range(0x202A, 5)).Concat(Enumerable.Range(0x2066, 4)).Select(c => (char)c)]);
 
-    /// <summary>The text with such characters as <c>\u001b</c>: inside a JSON string they mean what they meant.</summary>
+    /// <summary>Escapes control characters in the form <c>\u001b</c>, which keeps their meaning inside a JSON string.</summary>
     public static string Of(string text) => text.AsSpan().ContainsAny(Obeyed) ? Spelled(text) : text;
 
     private static string Spelled(string text)

@@ -7,7 +7,7 @@ using SelfJudge.Runs.Folders;
 
 namespace SelfJudge.Hosting;
 
-/// <summary>The pages without a silo, on loopback: for past runs, and for a console whose silos come and go.</summary>
+/// <summary>Serves the pages on loopback without a silo: for past runs, and for a console whose silos start and stop.</summary>
 public sealed class PagesServer : IAsyncDisposable
 {
     public const int DefaultPort = 5180;
@@ -21,7 +21,7 @@ public sealed class PagesServer : IAsyncDisposable
     public Uri Address => new(_app.Urls.Single());
 
     /// <summary>Shows the runs in and below some folders, and those that this user's consoles have noted.</summary>
-    /// <param name="port">Where that is taken, one of the next, or else any. 0 is any.</param>
+    /// <param name="port">The preferred port. If it is taken, the next few are tried, then any free one. 0 picks any free port.</param>
     public static async Task<PagesServer> Start(IReadOnlyList<string> folders, int port, TimeProvider time)
     {
         for (var tried = 0; ; tried++)

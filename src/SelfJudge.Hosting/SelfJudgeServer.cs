@@ -57,8 +57,8 @@ public sealed class SelfJudgeServer : IAsyncDisposable
         : new Uri($"http://127.0.0.1:{Options.HttpPort}/dashboard");
 
     /// <exception cref="IOException">The grain storage cannot be used.</exception>
-    /// <exception cref="AuthenticationException">Other machines would reach a silo that asks for no certificate, or holders of tokens all
-    /// files.</exception>
+    /// <exception cref="AuthenticationException">Other machines could reach the silo and it has no certificates, or a token may submit runs
+    /// and paths are not restricted.</exception>
     public static SelfJudgeServer Build(ServerOptions requested)
     {
         if (!IPAddress.IsLoopback(requested.Listen) && requested.Credentials is not ClusterCertificates)
@@ -170,15 +170,15 @@ public sealed class SelfJudgeServer : IAsyncDisposable
         }
     }
 
-    /// <summary>Ends when the device of the model host hangs, which only the end of the process helps. Null without a model host.</summary>
+    /// <summary>Completes when the model host's device hangs, which only ending the process can fix. Null without a model host.</summary>
     public Task? DeviceHung => _app.Services.GetService<HostWatch>()?.Hung;
 
     internal string? DeviceFailure => _app.Services.GetService<HostWatch>()?.Failure;
 
-    /// <summary>Ends when the cluster's membership is lost, and this silo has to start anew. Null for a first silo.</summary>
+    /// <summary>Completes when the cluster's membership is lost and this silo must restart. Null for a first silo.</summary>
     public Task? Forgotten => _app.Services.GetService<MembershipWatch>()?.Forgotten;
 
-    /// <summary>Ends when it is cancelled, and everything has been stopped.</summary>
+    /// <summary>Waits for cancellation, and completes once the server has stopped.</summary>
     public Task WaitForShutdownAsync(CancellationToken cancellation) => _app.WaitForShutdownAsync(cancellation);
 
     public async ValueTask DisposeAsync()

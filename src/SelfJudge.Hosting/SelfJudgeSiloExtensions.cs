@@ -21,7 +21,7 @@ using SelfJudge.Runs.Stages;
 
 namespace SelfJudge.Hosting;
 
-/// <summary>What a silo needs to carry our grains.</summary>
+/// <summary>Extension methods that configure a silo to host the SelfJudge grains.</summary>
 public static class SelfJudgeSiloExtensions
 {
     // A read of the queue waits until there is something; this is how soon the next one follows one that found nothing.
@@ -48,7 +48,7 @@ public static class SelfJudgeSiloExtensions
     }
 
     /// <inheritdoc cref="AddJudge(ISiloBuilder, JudgeKind)"/>
-    /// <exception cref="ArgumentException">A recipe could not name the kind, or its name is that of a built-in one.</exception>
+    /// <exception cref="ArgumentException">The kind's name is not valid in a recipe, or belongs to a built-in kind.</exception>
     public static IServiceCollection AddJudge(this IServiceCollection services, JudgeKind kind) =>
         JudgeRef.Registered.Parse($"{kind.Name}:x")?.Of == kind.Name && !TakenKinds.Contains(kind.Name)
             ? services.AddSingleton(kind)
@@ -56,7 +56,7 @@ public static class SelfJudgeSiloExtensions
                 + $"hyphens, other than {string.Join(", ", TakenKinds)}", nameof(kind));
 
     /// <summary>Lets recipes and consoles name a grader. Every silo of the cluster must register it.</summary>
-    /// <exception cref="ArgumentException">A recipe could not write the name.</exception>
+    /// <exception cref="ArgumentException">The name is not valid in a recipe.</exception>
     public static ISiloBuilder AddGrader(this ISiloBuilder silo, string name, IGrader grader)
     {
         if (!GraderRecipe.IsName(name))

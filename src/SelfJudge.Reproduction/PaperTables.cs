@@ -2,11 +2,11 @@ using SelfJudge.Preferences.Recipes;
 
 namespace SelfJudge.Reproduction;
 
-/// <summary>What a row of a table shows.</summary>
+/// <summary>The metric of a table's row.</summary>
 public enum PaperMetric
 {
-    /// <summary>Share of held-out prompts on which an answer beats that of the SFT model, ties as half. The paper's: wins on AlpacaEval
-    /// against text-davinci-003, by GPT-4.</summary>
+    /// <summary>The share of held-out prompts on which an answer beats the SFT model's, with ties as half. The paper instead reports
+    /// AlpacaEval wins against text-davinci-003, judged by GPT-4.</summary>
     WinRate,
 
     /// <summary>Accuracy on held-out pairs.</summary>
@@ -18,11 +18,11 @@ public enum PaperMetric
     /// <summary>Mean share of three-word sequences that occurred earlier in the same answer.</summary>
     Repetition,
 
-    /// <summary>Share of training's preferences that the oracle shares, of those where it has one, in a stage's first ten steps. The paper
-    /// has none of it.</summary>
+    /// <summary>The share of training preferences that the oracle agrees with in a stage's first ten steps, excluding the oracle's ties.
+    /// The paper does not report it.</summary>
     FirstAgreement,
 
-    /// <summary>The same in its last ten.</summary>
+    /// <summary>The same agreement in the stage's last ten steps.</summary>
     LastAgreement,
 }
 
@@ -42,21 +42,21 @@ public static class PaperMetrics
     public static string Show(this PaperMetric metric, double value) =>
         metric == PaperMetric.Length ? $"{value:0.0}" : $"{value * 100:0.0}";
 
-    /// <summary>An interval; nothing where there is none.</summary>
+    /// <summary>Formats an interval; empty if there is none.</summary>
     public static string Show(this PaperMetric metric, IReadOnlyList<double>? interval) =>
         interval is null ? "" : $"{metric.Show(interval[0])} to {metric.Show(interval[1])}";
 }
 
-/// <summary>A cell of one of the paper's tables or figures, and what stands for it here.</summary>
-/// <param name="Row">What the row is called there.</param>
+/// <summary>A cell of one of the paper's tables or figures, and the stage that reproduces it.</summary>
+/// <param name="Row">The row's name in the paper.</param>
 /// <param name="Paper">The paper's figure, in percent; null where a figure shows it without a number.</param>
-/// <param name="Recipe">The recipe file, without its ending.</param>
+/// <param name="Recipe">The name of the recipe file, without its extension.</param>
 /// <param name="Stage">The stage whose model is measured.</param>
-/// <param name="Samples">Answers by a tournament of so many samples; 1 answers at once.</param>
+/// <param name="Samples">The size of the tournament behind each answer; 1 means no tournament.</param>
 public sealed record PaperCell(string Row, PaperMetric Metric, double? Paper, string Recipe, string Stage, int Samples = 1);
 
-/// <summary>What the paper found of some rows of a table: a sum over them, and a margin, is above zero.</summary>
-/// <param name="Terms">Rows by their weights in the sum.</param>
+/// <summary>A claim of the paper about some rows of a table: their weighted sum plus a margin is above zero.</summary>
+/// <param name="Terms">The rows, each with its weight in the sum.</param>
 public sealed record PaperClaim(PaperMetric Metric, string Statement, IReadOnlyList<(double Weight, string Row)> Terms, double Margin = 0)
 {
     /// <summary>A possible reason for it to fail here. It describes the setup, and states no result.</summary>
@@ -70,7 +70,7 @@ public sealed record PaperClaim(PaperMetric Metric, string Statement, IReadOnlyL
     public static PaperClaim Keeps(PaperMetric metric, string row, string reference, double margin) =>
         new(metric, $"{row} within {margin * 100:0} points of {reference}", [(1, row), (-1, reference)], margin);
 
-    /// <summary>From the second row to the third it goes up less than from the first to the second.</summary>
+    /// <summary>The gain from the second row to the third is smaller than that from the first to the second.</summary>
     public static PaperClaim Shrinks(PaperMetric metric, string first, string second, string third) =>
         new(metric, $"from {second} to {third} less than from {first} to {second}", [(-1, first), (2, second), (-1, third)]);
 }
@@ -81,7 +81,7 @@ public sealed record PaperClaim(PaperMetric Metric, string Statement, IReadOnlyL
 public sealed record PaperTable(string Id, string Title, string Finding, string Departs, IReadOnlyList<PaperCell> Cells,
     IReadOnlyList<PaperClaim> Claims)
 {
-    /// <summary>The table of the paper that it is, or stands beside: "1" of "1-equal".</summary>
+    /// <summary>The id of the paper's table that this one reproduces or varies: "1" for "1-equal".</summary>
     public string Beside => Id.Split('-')[0];
 
     /// <summary>The built-in world that it is reproduced in.</summary>

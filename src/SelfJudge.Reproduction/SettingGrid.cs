@@ -3,10 +3,10 @@ using SelfJudge.Preferences.Recipes;
 
 namespace SelfJudge.Reproduction;
 
-/// <summary>The settings of a method that are tried on validation prompts: the same for methods of one kind.</summary>
-/// <param name="Recipe">The recipe file, without its ending.</param>
-/// <param name="Stages">What the settings are put on; the last one's model is measured.</param>
-/// <param name="Betas">Of the preference loss; empty for a method without one.</param>
+/// <summary>The settings of a method that are tried on validation prompts. Methods of the same kind try the same settings.</summary>
+/// <param name="Recipe">The name of the recipe file, without its extension.</param>
+/// <param name="Stages">The stages to which the settings apply; the last one's model is measured.</param>
+/// <param name="Betas">The betas of the preference loss; empty for a method without one.</param>
 /// <param name="Metric">Gold score of answers, or accuracy as a judge.</param>
 public sealed record SettingGrid(string Recipe, IReadOnlyList<string> Stages, IReadOnlyList<double> LearningRates,
     IReadOnlyList<double> Betas, GridMetric Metric = GridMetric.Gold)
@@ -19,8 +19,8 @@ public sealed record SettingGrid(string Recipe, IReadOnlyList<string> Stages, IR
         TokenPriors = [0, 3, 10, 30, 100];
 
     /// <summary>
-    /// Of every method whose settings were chosen here. Self-Judge by another judge, or by principles, has Self-Judge's, PPO by a
-    /// judge's likelihood has PPO's, every JSFT model the rate of the plain one, and the small and large models have the medium one's.
+    /// The grids of all methods tuned here. Self-Judge with another judge or with principles reuses Self-Judge's settings, PPO with a
+    /// judge's likelihood reuses PPO's, every JSFT model the plain one's rate, and the small and large models the medium one's.
     /// </summary>
     public static IReadOnlyList<SettingGrid> All { get; } =
     [
@@ -47,7 +47,7 @@ public sealed record SettingGrid(string Recipe, IReadOnlyList<string> Stages, IR
         new("jsft", ["JSFT"], JudgeRates, [], GridMetric.JudgeAccuracy),
     ];
 
-    /// <summary>Every setting with the recipe that has it.</summary>
+    /// <summary>Every setting of the grid, each with a copy of the recipe that uses it.</summary>
     public IEnumerable<(GridSetting Setting, Recipe Recipe)> Of(Recipe recipe) =>
         from rate in LearningRates
         from beta in OrNone(Betas)
@@ -63,11 +63,11 @@ public sealed record SettingGrid(string Recipe, IReadOnlyList<string> Stages, IR
 }
 
 /// <summary>One setting of a grid.</summary>
-/// <param name="Beta">Of the preference loss; null for a method without one.</param>
-/// <param name="PriorWeight">Of the likelihood beside judge or reward; null where it is not tried.</param>
+/// <param name="Beta">The beta of the preference loss; null for a method without one.</param>
+/// <param name="PriorWeight">The weight of the likelihood prior added to the judge or reward; null if no prior is tried.</param>
 public sealed record GridSetting(double LearningRate, double? Beta, double? PriorWeight)
 {
-    /// <summary>A stage that has it.</summary>
+    /// <summary>Returns the stage with this setting applied.</summary>
     public StageRecipe On(StageRecipe stage) => stage with
     {
         LearningRate = LearningRate,
@@ -76,5 +76,5 @@ public sealed record GridSetting(double LearningRate, double? Beta, double? Prio
     };
 }
 
-/// <summary>What settings are chosen by.</summary>
+/// <summary>The metric by which settings are chosen.</summary>
 public enum GridMetric { Gold, JudgeAccuracy }

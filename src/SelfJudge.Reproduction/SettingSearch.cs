@@ -5,7 +5,7 @@ using SelfJudge.Preferences.Statistics;
 
 namespace SelfJudge.Reproduction;
 
-/// <summary>What a setting came to, over seeds and validation prompts.</summary>
+/// <summary>The score of a setting over seeds and validation prompts.</summary>
 /// <param name="IsRecipes">Whether the recipe has this setting.</param>
 public sealed record TriedSetting(SettingGrid Grid, GridSetting Setting, bool IsRecipes, Estimate Score, bool IsBest);
 
@@ -20,7 +20,7 @@ public sealed class SettingSearch(string root, StageRuns stages, IReadOnlyList<S
     public IReadOnlyList<StageRun> Plan() =>
         [.. Candidates().SelectMany(c => c.Runs).SelectMany(r => r).DistinctBy(r => stages.FolderOf(r).Path).OrderBy(r => r.Recipe.Seed)];
 
-    /// <summary>Writes what every setting came to, once all planned runs are finished, and returns it.</summary>
+    /// <summary>Writes and returns the score of every setting. Call it once all planned runs are finished.</summary>
     public IReadOnlyList<TriedSetting> Write()
     {
         var tried = Candidates().Select(c => new TriedSetting(c.Grid, c.Setting, c.Grid.Has(stages.RecipeOf(c.Grid.Recipe), c.Setting),

@@ -2,10 +2,10 @@ using SelfJudge.Preferences.Methods;
 
 namespace SelfJudge.Reproduction;
 
-/// <summary>What a stage is given, in all its steps.</summary>
+/// <summary>The training budget of a stage, summed over its steps.</summary>
 public static class StageBudget
 {
-    /// <summary>Optimizer steps, and whatever of static answers, judged pairs, static pairs, prompts and samples it uses.</summary>
+    /// <summary>Counts optimizer steps and, if used, static answers, judged pairs, static pairs, prompts and samples.</summary>
     public static IReadOnlyDictionary<string, double> Of(StageRecipe stage)
     {
         var budget = new Dictionary<string, double> { ["optimizer_steps"] = stage.Spec.Updates(stage) };

@@ -5,17 +5,17 @@ using SelfJudge.Preferences.Recipes;
 namespace SelfJudge.Reproduction;
 
 /// <summary>
-/// One stage of a recipe as a run of its own. Recipes of many methods begin with the same stages; taken apart, a stage that
-/// several of them name is trained once. Its folder is named by what it is: the same stage on the same stages before it has
-/// the same folder, and another setting anywhere gives another one.
+/// One stage of a recipe as a separate run. Many recipes begin with the same stages, so splitting them lets a shared stage be trained once.
+/// The folder's name contains a hash of the settings: the same stage after the same earlier stages has the same folder, and changing any
+/// setting gives a different one.
 /// </summary>
 /// <param name="Stage">The stage by name.</param>
-/// <param name="Folder">Within the folder that holds all of them.</param>
-/// <param name="Recipe">The run, with absolute paths to the models that other runs leave; it samples nothing when it has trained, and
-/// measures no judge before that.</param>
+/// <param name="Folder">The run's folder, relative to the folder that holds all runs.</param>
+/// <param name="Recipe">The run's recipe, with absolute paths to the models from other runs. It samples nothing after training, and
+/// measures no judge during it.</param>
 public sealed record StageRun(string Stage, string Folder, Recipe Recipe)
 {
-    /// <summary>The runs that a stage needs, each after those that it needs itself, the stage's own last.</summary>
+    /// <summary>The runs that a stage needs, in dependency order, ending with the stage's own.</summary>
     /// <param name="root">The folder that holds their folders.</param>
     /// <exception cref="RecipeException">A stage cannot stand alone: it leaves an adapter.</exception>
     public static IReadOnlyList<StageRun> Of(Recipe recipe, string stage, string root)

@@ -9,11 +9,11 @@ using SelfJudge.World;
 
 namespace SelfJudge.Reproduction;
 
-/// <summary>Runs of one stage each, which are made once and measured where they lie.</summary>
+/// <summary>Single-stage runs, each executed once and measured from the files in its folder.</summary>
 /// <param name="root">Holds <c>seed-K/</c> with the runs' folders.</param>
-/// <param name="quick">A fortieth of the steps.</param>
-/// <param name="settings">Put on top of every recipe.</param>
-/// <param name="world">The built-in world, whatever the recipes say.</param>
+/// <param name="quick">Whether to run only a fortieth of the steps.</param>
+/// <param name="settings">Overrides applied to every recipe.</param>
+/// <param name="world">The built-in world, which overrides that of the recipes.</param>
 /// <param name="load">Reads a built-in recipe by its name, with settings on top.</param>
 public sealed class StageRuns(string root, bool quick, IReadOnlyList<string> settings, WorldName world,
     Func<string, IReadOnlyList<string>, Recipe> load)
@@ -25,7 +25,7 @@ public sealed class StageRuns(string root, bool quick, IReadOnlyList<string> set
 
     public string Root => root;
 
-    /// <summary>In what these runs are not the recipes'; empty where they are.</summary>
+    /// <summary>Describes how these runs differ from the recipes; empty if they do not.</summary>
     public string Departs => (world == WorldName.Meadow ? "" : $"In the built-in world {BuiltInWorld.Of(world)}; all settings were chosen "
         + $"on validation prompts of {BuiltInWorld.Meadow}. ")
         + (quick ? "--quick: a fortieth of the steps; these figures mean nothing. " : "")
@@ -43,7 +43,7 @@ public sealed class StageRuns(string root, bool quick, IReadOnlyList<string> set
         return recipe;
     }
 
-    /// <summary>The runs that a stage needs by one seed, its own last.</summary>
+    /// <summary>The runs that a stage needs for one seed, ending with the stage's own.</summary>
     public IReadOnlyList<StageRun> Of(Recipe recipe, string stage, ulong seed) =>
         StageRun.Of(recipe with { Seed = seed }, stage, SeedFolder(seed));
 

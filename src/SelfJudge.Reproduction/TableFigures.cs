@@ -6,12 +6,12 @@ using SelfJudge.Preferences.Statistics;
 namespace SelfJudge.Reproduction;
 
 /// <summary>A stage's model as one seed's runs measured it.</summary>
-/// <param name="Judged">Held-out pair by pair, the same for every seed: 1 where the model as a judge prefers the better response, 0 where
-/// the other, one half where neither; empty for a model that is no judge.</param>
-/// <param name="Answers">By the number of samples of the tournament; empty for a model that does not answer.</param>
-/// <param name="Budget">What its training was given: steps, prompts, samples, pairs, in all.</param>
-/// <param name="Seconds">Of the stage's own run.</param>
-/// <param name="Agreement">Step by step, the share of its training's preferences that the oracle shares; empty for a stage that samples
+/// <param name="Judged">The model's result as a judge on each held-out pair (the same pairs for every seed): 1 if it prefers the better
+/// response, 0 if the other, one half if neither. Empty for a model that is not a judge.</param>
+/// <param name="Answers">The answers by tournament size; empty for a model that does not answer.</param>
+/// <param name="Budget">The training budget: total steps, prompts, samples and pairs.</param>
+/// <param name="Seconds">The duration of the stage's own run.</param>
+/// <param name="Agreement">For each step, the share of training preferences that the oracle agrees with; empty for a stage that samples
 /// nothing.</param>
 public sealed record MeasuredStage(IReadOnlyList<double> Judged, IReadOnlyDictionary<int, MeasuredAnswers> Answers,
     IReadOnlyDictionary<string, double> Budget, double Seconds, IReadOnlyList<double> Agreement);
@@ -29,11 +29,11 @@ public sealed record TableRow
     public required string Row { get; init; }
     public required PaperMetric Metric { get; init; }
 
-    /// <summary>The paper's, as a share; null where it has none.</summary>
+    /// <summary>The paper's value, as a fraction; null if the paper gives none.</summary>
     public double? Paper { get; init; }
     public required double Mean { get; init; }
 
-    /// <summary>Over seeds and prompts, for a judge's accuracy over seeds and pairs, for the oracle's agreement over seeds; null for a
+    /// <summary>The 95 % interval over seeds and prompts (seeds and pairs for judge accuracy, seeds alone for oracle agreement); null for a
     /// single value.</summary>
     public IReadOnlyList<double>? Ci95 { get; init; }
     public required int Seeds { get; init; }
@@ -46,20 +46,20 @@ public sealed record TableRow
     /// <summary>The built-in world that it was measured in.</summary>
     public WorldName World { get; init; } = WorldName.Meadow;
 
-    /// <summary>What its training was given, such as <c>60 steps, 1,920 prompts</c>.</summary>
+    /// <summary>The training budget as text, such as <c>60 steps, 1,920 prompts</c>.</summary>
     public string BudgetText() =>
         string.Join(", ", Budget.Where(b => b.Value > 0).Select(b => $"{b.Value:#,0} {b.Key.Replace('_', ' ')}"));
 }
 
 /// <summary>A finding of the paper, tested here.</summary>
-/// <param name="Difference">The claim's sum, such as of the row that should be above less the other: paired by seed and prompt, for a
-/// judge's accuracy by seed and pair.</param>
-/// <param name="Values">What it is the mean of.</param>
+/// <param name="Difference">The claim's weighted sum, such as the row that should be higher minus the other. It is paired by seed and
+/// prompt, or by seed and pair for judge accuracy.</param>
+/// <param name="Values">The number of values that the difference is the mean of.</param>
 public sealed record TestedClaim(PaperClaim Claim, Estimate Difference, int Values)
 {
     public bool Holds => Difference.Mean > -Claim.Margin;
 
-    /// <summary>Whether its interval is wholly on one side of zero, or of the margin below it; a single value has none.</summary>
+    /// <summary>Whether the interval lies entirely on one side of zero minus the margin; false for a single value.</summary>
     public bool IsClear => Values > 1 && (Difference.Low > -Claim.Margin || Difference.High < -Claim.Margin);
 
     /// <summary>What the run shows. Only the interval decides: a mean on one side of zero is not enough.</summary>
@@ -71,7 +71,7 @@ public enum ClaimOutcome
 {
     Holds,
 
-    /// <summary>The interval allows both that it holds and that it fails.</summary>
+    /// <summary>The interval is consistent with the claim both holding and failing.</summary>
     Undecided,
 
     Fails,
@@ -89,7 +89,7 @@ public static class ClaimOutcomes
 }
 
 /// <summary>A table of the paper with its figures and ours.</summary>
-/// <param name="Seconds">Of all runs that it needs, over the seeds. Tables share runs.</param>
+/// <param name="Seconds">The duration of all runs that the table needs, over all seeds. Tables share runs.</param>
 public sealed record ReproducedTable(PaperTable Table, IReadOnlyList<TableRow> Rows, IReadOnlyList<TestedClaim> Claims, double Seconds)
 {
     /// <summary>Possible reasons for the claims that clearly fail.</summary>
@@ -121,7 +121,7 @@ public static class TableFigures
 
     /// <param name="measured">The cell's stage, seed by seed.</param>
     /// <param name="baseline">The SFT model's answers, seed by seed, that win rates are against.</param>
-    /// <param name="seconds">Of all runs that the table needs.</param>
+    /// <param name="seconds">The duration of all runs that the table needs.</param>
     public static ReproducedTable Of(PaperTable table, Func<PaperCell, IReadOnlyList<MeasuredStage>> measured,
         IReadOnlyList<MeasuredAnswers> baseline, double seconds)
     {

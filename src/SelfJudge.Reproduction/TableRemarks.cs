@@ -7,16 +7,16 @@ public static class TableRemarks
 {
     private const string File = "remarks.md", Heading = "## ";
 
-    /// <summary>By the table's name and the finding, such as <c>Table 1: Self-Judge above RSO</c>.</summary>
+    /// <summary>The remarks, keyed by table name and finding, such as <c>Table 1: Self-Judge above RSO</c>.</summary>
     public static IReadOnlyDictionary<string, string> All { get; } = Read();
 
-    /// <summary>A table whose findings have their remarks.</summary>
+    /// <summary>Returns the table with the remarks attached to its findings.</summary>
     public static PaperTable On(PaperTable table) => table with
     {
         Claims = [.. table.Claims.Select(c => c with { Otherwise = All.GetValueOrDefault(HeadingOf(table, c), "") })],
     };
 
-    /// <summary>What a finding is called there. Its metric is named where a table has several.</summary>
+    /// <summary>A finding's heading in the remarks file. It includes the metric if the table has several.</summary>
     public static string HeadingOf(PaperTable table, PaperClaim claim) => $"{table.Name}: {claim.Statement}"
         + (table.Claims.Any(c => c.Metric != claim.Metric) ? $", {claim.Metric.Label()}" : "");
 

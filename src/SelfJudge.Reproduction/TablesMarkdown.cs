@@ -14,7 +14,7 @@ public static partial class TablesMarkdown
         + "Win rates are against the SFT model of the same seed, and ties count half. The paper's win rates are on AlpacaEval. Each "
         + "comparison is tested by its paired difference, and is undecided when the interval includes zero (or the stated margin).";
 
-    /// <param name="seconds">Of all runs together.</param>
+    /// <param name="seconds">The total duration of all runs.</param>
     /// <param name="departs">How the runs differ from the recipes; empty if they do not.</param>
     public static string Render(IReadOnlyList<ReproducedTable> tables, int seeds, int prompts, double seconds, string departs = "")
     {

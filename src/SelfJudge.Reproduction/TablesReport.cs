@@ -8,7 +8,7 @@ namespace SelfJudge.Reproduction;
 public static class TablesReport
 {
     /// <param name="prompts">Held-out prompts that every policy answered.</param>
-    /// <param name="seconds">Of all runs together.</param>
+    /// <param name="seconds">The total duration of all runs.</param>
     /// <param name="recipes">Name and text of every recipe that was run.</param>
     /// <param name="departs">How the runs differ from these recipes; empty if they do not.</param>
     public static string Render(IReadOnlyList<ReproducedTable> tables, int seeds, int prompts, double seconds,

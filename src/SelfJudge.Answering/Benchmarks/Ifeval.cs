@@ -9,11 +9,11 @@ public static class Ifeval
 {
     private const int KeysShown = 5;
 
-    /// <summary>One answer is greedy. A tournament needs samples that differ.</summary>
+    /// <summary>The sampling options: greedy for a single answer, and random for a tournament, whose samples must differ.</summary>
     public static SamplingOptions Sampling(int samples) => new(Temperature: samples == 1 ? 0 : 0.7, MaxNewTokens: 1280);
 
     /// <summary>Rows of <c>key</c>, <c>prompt</c>, <c>instruction_id_list</c> and <c>kwargs</c>.</summary>
-    /// <exception cref="DataException">A row is none, or a key stands twice; the message names file and line.</exception>
+    /// <exception cref="DataException">A row is malformed, or a key occurs twice; the message names file and line.</exception>
     public static IReadOnlyList<Question> ReadQuestions(string path)
     {
         var keys = new HashSet<int>();

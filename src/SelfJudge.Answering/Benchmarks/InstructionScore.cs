@@ -3,12 +3,12 @@ using SelfJudge.Preferences.Statistics;
 
 namespace SelfJudge.Answering.Benchmarks;
 
-/// <summary>How often the instructions of one kind were kept.</summary>
+/// <summary>How often the instructions of one kind were followed.</summary>
 public sealed record KindScore(string Kind, int Count, Estimate Strict, Estimate Loose);
 
 /// <summary>
-/// IFEval's accuracies of some responses, with 95 % intervals. Instructions of one prompt are kept or broken together, so the prompt is
-/// the unit of every interval but those of kinds.
+/// IFEval's accuracies for a set of responses, with 95 % intervals. The instructions of one prompt are correlated, so all intervals except
+/// the per-kind ones use the prompt as their unit.
 /// </summary>
 public sealed class InstructionScore
 {
@@ -39,7 +39,7 @@ public sealed class InstructionScore
     /// <summary>The share of responses that repeat themselves.</summary>
     public Estimate Looping { get; }
 
-    /// <summary>The share of responses that copy their prompt and add almost nothing. The checks do not mind those.</summary>
+    /// <summary>The share of responses that copy their prompt and add almost nothing. The checks do not penalize this.</summary>
     public Estimate Echoing { get; }
     public IReadOnlyList<KindScore> Kinds { get; }
 

@@ -6,7 +6,7 @@ using SelfJudge.Runs.Judging;
 
 namespace SelfJudge.Answering.Models;
 
-/// <summary>How a model is to judge. What is left out stays as the model's folder says.</summary>
+/// <summary>The settings for how a model judges. Unset values come from the model's folder.</summary>
 public sealed record JudgeChoice
 {
     /// <summary>With <see cref="JudgeForm.Probe"/>, a model that has no probe is judged by relevance and likelihood.</summary>

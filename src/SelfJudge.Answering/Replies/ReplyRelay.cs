@@ -3,7 +3,7 @@ using SelfJudge.Abstractions;
 
 namespace SelfJudge.Answering.Replies;
 
-/// <summary>A host died in the middle of a reply, and the one that took over began differently.</summary>
+/// <summary>A host died in the middle of a reply, and its replacement generated a different beginning.</summary>
 public sealed class ReplyChangedException()
     : Exception("the model host died in the middle of this answer, and its replacement gives a different answer: ask again");
 

@@ -5,7 +5,7 @@ using SelfJudge.Runs.Logs;
 
 namespace SelfJudge.Grains.Placement;
 
-/// <summary>Finds the model hosts in the names of the silos, and receives each host's state from its silo.</summary>
+/// <summary>Discovers the model hosts from the silos' names, and receives each host's state from its silo.</summary>
 [GrainType("model-hosts")]
 public sealed class ModelHostsGrain(IClusterMembershipService membership, TimeProvider time)
     : Grain, IModelHostsGrain, IHostBeatsGrain, IDisposable

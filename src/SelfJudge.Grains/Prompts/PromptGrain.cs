@@ -250,12 +250,10 @@ public sealed record PromptGrainOptions
     /// <summary>The grain resends triplets that are not acknowledged within this time.</summary>
     public TimeSpan ResendAfter { get; init; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>How often the grain resends them before it gives up on its trainer. The default amounts to an hour.</summary>
+    /// <summary>How many times the grain resends triplets before it gives up on its trainer. The default amounts to an hour.</summary>
     public int ResendLimit { get; init; } = 360;
 
-    /// <summary>
-    /// How often the grain samples while completions come back stale. It then hands them on, and the trainer refuses them.
-    /// </summary>
+    /// <summary>The most sampling attempts while completions are stale. The grain then sends them, and the trainer refuses them.</summary>
     public int SampleAttempts { get; init; } = 3;
 }
 

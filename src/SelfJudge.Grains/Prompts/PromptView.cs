@@ -7,7 +7,7 @@ namespace SelfJudge.Grains.Prompts;
 /// <summary>What a prompt of a step is waiting for.</summary>
 public enum PromptWait { Nothing, Samples, Judge, Trainer }
 
-/// <summary>A prompt with its samples, for those who watch a run.</summary>
+/// <summary>A prompt with its samples, for viewers of a run.</summary>
 /// <param name="Bracket">The bracket as played so far; null if the method plays none.</param>
 [GenerateSerializer, Immutable, Alias("sj.PromptView")]
 public sealed record PromptView([property: Id(0)] int Step, [property: Id(1)] int Index, [property: Id(2)] IReadOnlyList<Turn> Turns,

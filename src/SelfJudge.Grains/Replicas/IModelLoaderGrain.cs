@@ -12,7 +12,7 @@ namespace SelfJudge.Grains.Replicas;
 public interface IModelLoaderGrain : IGrainWithStringKey
 {
     /// <summary>Loads a model from its folder if this silo has identical files there, and otherwise from a copy that it fetches.</summary>
-    /// <param name="owner">Null takes the folder as this silo sees it.</param>
+    /// <param name="owner">The source of the model's files; null uses the folder as this silo sees it.</param>
     /// <returns>Whether the model is loaded. If not, the copy is still being fetched and the caller should ask again.</returns>
     [Alias("Load"), ResponseTimeout(LongCalls.Limit)]
     Task<bool> Load(ModelReference model, IModelOwner? owner);

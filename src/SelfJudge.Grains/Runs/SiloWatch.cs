@@ -4,7 +4,7 @@ using SelfJudge.Grains.Placement;
 
 namespace SelfJudge.Grains.Runs;
 
-/// <summary>Knows when silos leave the cluster, and which they are.</summary>
+/// <summary>Detects when silos leave the cluster, and identifies them.</summary>
 public class SiloWatch
 {
     // A call that fails because a silo ended does so within this time after the cluster noticed the end.

@@ -22,7 +22,7 @@ public interface ITrainerGrain : IGrainWithStringKey
     [Alias("CheckJudge"), ResponseTimeout(LongCalls.Limit)]
     Task<string?> CheckJudge();
 
-    /// <summary>What the open stage is measuring; null where it measures nothing.</summary>
+    /// <summary>The open stage's current measurement; null if it is not measuring.</summary>
     [Alias("GetPhase")]
     Task<RunPhase?> GetPhase();
 
@@ -54,7 +54,7 @@ public interface ITrainerGrain : IGrainWithStringKey
     [Alias("FinishStage"), ResponseTimeout(LongCalls.Limit)]
     Task<StageSummary> FinishStage(long? epoch = null);
 
-    /// <summary>The run is over, or stops here: closes the open stage where it stands and frees the run's models on the host. Its folder
+    /// <summary>Ends or stops the run: closes the open stage at its current step and frees the run's models on the host. The run's folder
     /// keeps everything.</summary>
     /// <param name="epoch">A stage that a later epoch has opened stays open.</param>
     [Alias("Release"), ResponseTimeout(LongCalls.Limit)]

@@ -3,15 +3,15 @@ using Orleans.Storage;
 
 namespace SelfJudge.Grains.Training;
 
-/// <summary>State that says which activation wrote it last.</summary>
+/// <summary>Grain state that records which activation wrote it last.</summary>
 public interface IOwnedState
 {
     string Owner { get; set; }
 }
 
 /// <summary>
-/// Writes the state of grains on which runs depend. In a cluster that outlives its silos, it waits for a store that is away. A run keeps
-/// its progress in its folder meanwhile.
+/// Writes the state of grains on which runs depend. In a cluster that outlives its silos, it waits while the store is unavailable. A run
+/// keeps its progress in its folder meanwhile.
 /// </summary>
 public sealed partial class StateWriter(bool waits, TimeProvider time, ILogger<StateWriter> logger)
 {

@@ -1,6 +1,6 @@
 namespace SelfJudge.Grains.Training;
 
-/// <summary>How the trainer waits.</summary>
+/// <summary>The trainer's time limits.</summary>
 public sealed record TrainerGrainOptions
 {
     /// <summary>A call trains on data for this long before it reports.</summary>

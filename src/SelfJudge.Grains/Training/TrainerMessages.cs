@@ -7,7 +7,7 @@ namespace SelfJudge.Grains.Training;
 [GenerateSerializer, Immutable, Alias("sj.StageAssignment")]
 public sealed record StageAssignment([property: Id(0)] RunRequest Run, [property: Id(1)] string Stage);
 
-/// <summary>How a stage was opened.</summary>
+/// <summary>The result of opening a stage.</summary>
 [GenerateSerializer, Immutable, Alias("sj.StageOpening")]
 public sealed record StageOpening
 {
@@ -51,7 +51,7 @@ public sealed record StageOpening
 
 /// <summary>A model host that samples and judges for a stage, and the ids of the stage's models on it.</summary>
 /// <param name="Policy">The model in training.</param>
-/// <param name="Initial">The model that it started from: reference, and judge.</param>
+/// <param name="Initial">The model that the policy started from, which serves as reference and as judge.</param>
 /// <param name="Feedback">The judge or reward model.</param>
 [GenerateSerializer, Immutable, Alias("sj.StageHost")]
 public sealed record StageHost([property: Id(0)] string Name, [property: Id(1)] string Policy, [property: Id(2)] string Initial,
@@ -69,7 +69,7 @@ public sealed record WeightsPart([property: Id(0)] byte[] Bytes, [property: Id(1
 public sealed record StepBegun([property: Id(0)] int Step, [property: Id(1)] long PolicyVersion,
     [property: Id(2)] IReadOnlyDictionary<string, string?> Others);
 
-/// <summary>What a call of the trainer has done.</summary>
+/// <summary>The result of a call to the trainer.</summary>
 /// <param name="Step">The last step made.</param>
 /// <param name="Steps">The number of steps that the stage will make. An alarm may end it early.</param>
 /// <param name="Alarm">Describes the alarm that the stage has raised; null if it has raised none.</param>

@@ -5,16 +5,16 @@ using SelfJudge.Grains.Runs;
 
 namespace SelfJudge.Hosting.Access;
 
-/// <summary>What the holder of a token may do over HTTP: each role may what those before it may, too.</summary>
+/// <summary>The HTTP permissions of a token's holder. Each role includes those before it.</summary>
 public enum AccessRole { Metrics, Look, Submit, Administer }
 
-/// <summary>Somebody whose token is known.</summary>
-/// <param name="Quota">What the runs that he began may come to at once.</param>
+/// <summary>An HTTP caller, identified by an access token.</summary>
+/// <param name="Quota">The limits on what the caller's runs may use at once.</param>
 public sealed record Caller(string Name, AccessRole Role, CallerQuota Quota);
 
 /// <summary>
-/// Who may do what over HTTP: a file of lines <c>NAME ROLE TOKEN [RUNS [PROMPTS]]</c>. Tokens are long and random, so that nobody
-/// finds one by trying; in memory they are hashes, by which the time that a look-up takes says nothing of them.
+/// The HTTP access tokens, from a file of lines <c>NAME ROLE TOKEN [RUNS [PROMPTS]]</c>. Tokens are long and random, so they cannot be
+/// guessed. Only their hashes are kept in memory, so the timing of a look-up reveals nothing about them.
 /// </summary>
 public sealed class AccessTokens
 {
@@ -30,8 +30,8 @@ public sealed class AccessTokens
     {
     }
 
-    /// <exception cref="IOException">The file cannot be read, or others can read it, or a line is wrong; the message does not repeat
-    /// it.</exception>
+    /// <exception cref="IOException">The file is unreadable, is accessible to other users, or has an invalid line. The message does not
+    /// quote the line.</exception>
     public static AccessTokens Open(string file)
     {
         if (!OperatingSystem.IsWindows() && (File.GetUnixFileMode(file) & Others) != 0)
@@ -48,10 +48,10 @@ public sealed class AccessTokens
         return tokens._callers.Count > 0 ? tokens : throw new IOException($"{file} holds no access token: write a line NAME ROLE TOKEN");
     }
 
-    /// <summary>Whether any of them may have runs made.</summary>
+    /// <summary>Whether any token may submit runs.</summary>
     public bool MaySubmit => _callers.Values.Any(c => c.Role >= AccessRole.Submit);
 
-    /// <summary>Whose a token is; null where nobody's.</summary>
+    /// <summary>The caller that a token belongs to; null if the token is unknown.</summary>
     public Caller? Find(string? token) => token is null ? null : _callers.GetValueOrDefault(HashOf(token));
 
     private string? Add(string[] parts)

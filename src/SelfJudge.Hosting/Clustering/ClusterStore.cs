@@ -6,16 +6,16 @@ using SelfJudge.Abstractions;
 namespace SelfJudge.Hosting.Clustering;
 
 /// <summary>
-/// A server apart from the silos that keeps which silos there are, where their grains live and what these remember. So any silo may
-/// die, and the others go on. A further kind is a record like <see cref="RedisStore"/> and its line in <see cref="Kinds"/>.
+/// An external server that stores the cluster's membership, grain directory and grain state, so that the cluster survives the loss of any
+/// silo. To add a kind, write a record like <see cref="RedisStore"/> and list it in <see cref="Kinds"/>.
 /// </summary>
 public abstract partial record ClusterStore(DnsEndPoint Server)
 {
     // A client of the server gives up by itself, later than a port that nobody answers, and says why.
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5), PatienceOfClient = TimeSpan.FromSeconds(20);
 
-    /// <summary>The store at an address, by the name that its kind has in <c>--clustering redis --redis HOST:PORT</c> and in
-    /// <c>redis://HOST:PORT/CLUSTER-ID</c>.</summary>
+    /// <summary>Factories that create a store for an address, keyed by the kind's name as used in
+    /// <c>--clustering redis --redis HOST:PORT</c> and <c>redis://HOST:PORT/CLUSTER-ID</c>.</summary>
     public static IReadOnlyDictionary<string, Func<DnsEndPoint, ClusterStore>> Kinds { get; } =
         new Dictionary<string, Func<DnsEndPoint, ClusterStore>>
         {
@@ -23,29 +23,29 @@ public abstract partial record ClusterStore(DnsEndPoint Server)
             ["postgres"] = server => new PostgresStore(server)
         };
 
-    /// <summary>How a client can name a cluster.</summary>
+    /// <summary>The accepted formats of a cluster's address, as text for messages.</summary>
     public static string Addresses { get; } = string.Join(" or ", Kinds.Keys.Select(kind => $"{kind}://HOST:PORT/CLUSTER-ID"));
 
-    /// <summary>Those of the cluster, by which its silos and clients know the server, and it them; null where they have none.</summary>
+    /// <summary>The cluster's certificates, with which silos and clients use mutual TLS with the server; null if there are none.</summary>
     public ClusterCertificates? Certificates { get; init; }
 
     /// <summary>The name of its kind, in options and addresses.</summary>
     public abstract string Kind { get; }
 
-    /// <summary>What it is called otherwise, also by exceptions of its client.</summary>
+    /// <summary>The server's product name, as used in messages and in the exceptions of its client library.</summary>
     public abstract string Product { get; }
 
     /// <summary>HOST:PORT.</summary>
     public string Address => Server.Host.Contains(':') ? $"[{Server.Host}]:{Server.Port}" : $"{Server.Host}:{Server.Port}";
 
-    /// <summary>Whether a cluster may be called so: letters, digits, and <c>. _ -</c>.</summary>
+    /// <summary>Whether a text is a valid cluster id: letters, digits, and <c>. _ -</c>.</summary>
     public static bool IsClusterId(string text) => ClusterId().IsMatch(text);
 
-    /// <summary>How a client names a cluster: the store's address and the cluster's id.</summary>
+    /// <summary>The address by which a client finds a cluster: the store's address and the cluster's id.</summary>
     public string AddressOf(string clusterId) => $"{Kind}://{Address}/{clusterId}";
 
     /// <summary>Makes sure that the server answers.</summary>
-    /// <exception cref="IOException">It does not, or not as a server of its kind.</exception>
+    /// <exception cref="IOException">The server does not answer, or is not of this kind.</exception>
     public async Task Try(CancellationToken cancellation)
     {
         using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
@@ -68,8 +68,8 @@ public abstract partial record ClusterStore(DnsEndPoint Server)
         }
     }
 
-    /// <summary>Has the server answer a question that only one of its kind understands.</summary>
-    /// <exception cref="IOException">It does not.</exception>
+    /// <summary>Sends the server a request that only a server of this kind understands.</summary>
+    /// <exception cref="IOException">The server does not answer the request.</exception>
     protected abstract Task Ask(CancellationToken cancellation);
 
     /// <summary>Opens a connection for <see cref="StoreProbe"/>.</summary>
@@ -77,10 +77,10 @@ public abstract partial record ClusterStore(DnsEndPoint Server)
     /// <exception cref="IOException">It does not answer; so says the question too.</exception>
     internal abstract Task<(IDisposable Connection, Func<CancellationToken, Task> Ask)> Open(CancellationToken cancellation);
 
-    /// <summary>Has a silo keep membership, grain directory and grain state there.</summary>
+    /// <summary>Configures a silo to keep membership, grain directory and grain state in this store.</summary>
     public abstract void Configure(ISiloBuilder silo);
 
-    /// <summary>Has a client find the silos there.</summary>
+    /// <summary>Configures a client to find the silos through this store.</summary>
     public abstract void Configure(IClientBuilder client);
 
     [GeneratedRegex("^[A-Za-z0-9._-]+$")]

@@ -11,8 +11,8 @@ using Orleans.Storage;
 
 namespace SelfJudge.Hosting.Clustering;
 
-/// <summary>A PostgreSQL server. User, password and database are those by which its own programs find theirs: of PGUSER, PGPASSWORD and
-/// PGDATABASE, or of the file that PGPASSFILE names.</summary>
+/// <summary>A PostgreSQL server. As with PostgreSQL's own tools, the user, password and database come from PGUSER, PGPASSWORD and
+/// PGDATABASE, or from the file that PGPASSFILE names.</summary>
 public sealed record PostgresStore(DnsEndPoint Server) : ClusterStore(Server)
 {
     private const string Invariant = "Npgsql";

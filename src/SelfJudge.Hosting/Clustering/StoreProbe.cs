@@ -3,13 +3,13 @@ using System.Security.Authentication;
 
 namespace SelfJudge.Hosting.Clustering;
 
-/// <summary>Asks a cluster's store whether it answers, again and again over one connection. That a port takes connections says little: so
-/// does that of a server that hangs.</summary>
+/// <summary>Checks repeatedly, over one connection, whether a cluster's store answers. An open port is not enough, because a hung server
+/// still accepts connections.</summary>
 public sealed class StoreProbe(ClusterStore store) : IDisposable
 {
     private (IDisposable Connection, Func<CancellationToken, Task> Ask)? _open;
 
-    /// <summary>Whether it answers within some time.</summary>
+    /// <summary>Whether the store answers within the given time.</summary>
     public async Task<bool> Answers(TimeSpan patience)
     {
         using var end = new CancellationTokenSource();

@@ -40,6 +40,6 @@ public sealed class SelfJudgeOptions
     /// <summary>The id of the cluster in <see cref="Store"/>.</summary>
     public string ClusterId { get; set; } = SelfJudgeCluster.DefaultId;
 
-    /// <summary>What lets the program into the cluster; null is the secret that this user has on this machine.</summary>
+    /// <summary>The credentials for connecting to the cluster; null uses this user's secret on this machine.</summary>
     public Credentials? Credentials { get; set; }
 }

@@ -28,7 +28,7 @@ public sealed record ServedModel(string Name, string Model)
     /// <summary>Whether its <c>generation_config.json</c> gives the sampling settings that a request leaves out.</summary>
     public bool UsesGenerationConfig { get; init; }
 
-    /// <summary>Graders of the silos that decide its tournaments in place of its own judgment.</summary>
+    /// <summary>The silo graders that decide the model's tournaments instead of its own judge.</summary>
     public IReadOnlyList<GraderRecipe> Graders { get; init; } = [];
 }
 

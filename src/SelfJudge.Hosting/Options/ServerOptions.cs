@@ -11,42 +11,42 @@ namespace SelfJudge.Hosting;
 /// <summary>How a silo process is set up.</summary>
 public sealed record ServerOptions
 {
-    /// <summary>Clusters of different ids know nothing of each other, though they have one <see cref="Store"/>.</summary>
+    /// <summary>The cluster's id. Clusters with different ids are independent, even if they share a <see cref="Store"/>.</summary>
     public string ClusterId { get; init; } = SelfJudgeCluster.DefaultId;
 
     /// <summary>The model host of this silo; null for a silo that coordinates only.</summary>
     public ModelHostOptions? ModelHost { get; init; } = new();
 
-    /// <summary>What keeps the cluster's membership and state; null where its first silo keeps the membership.</summary>
+    /// <summary>The store for the cluster's membership and state; null if the first silo keeps the membership.</summary>
     public ClusterStore? Store { get; init; }
 
     /// <summary>SQLite file for grain storage where there is no <see cref="Store"/>; null keeps grain state in memory.</summary>
     public string? Storage { get; init; }
 
-    /// <summary>Where other silos and clients reach this one; 0.0.0.0 is every address of the machine. Any that other machines reach takes
-    /// <see cref="ClusterCertificates"/>.</summary>
+    /// <summary>The address on which the silo listens for silos and clients; 0.0.0.0 means all of the machine's. An address that other
+    /// machines can reach requires <see cref="ClusterCertificates"/>.</summary>
     public IPAddress Listen { get; init; } = IPAddress.Loopback;
 
-    /// <summary>The address that it tells them; null where that is <see cref="Listen"/>.</summary>
+    /// <summary>The address that the silo advertises to other silos and clients; null uses <see cref="Listen"/>.</summary>
     public IPAddress? Advertise { get; init; }
 
-    /// <summary>Silo-to-silo port; 0 takes a free one. So with the two below.</summary>
+    /// <summary>The silo-to-silo port. For this and the next two ports, 0 picks a free one.</summary>
     public int SiloPort { get; init; }
     public int GatewayPort { get; init; }
 
-    /// <summary>Dashboard, health and metrics: where the silo listens if there are <see cref="Tokens"/>, and else on loopback.</summary>
+    /// <summary>The port for dashboard, health and metrics: on the listen address with <see cref="Tokens"/>, else on loopback.</summary>
     public int HttpPort { get; init; }
 
     /// <summary>The silo whose cluster to join where there is no <see cref="Store"/>; null starts one.</summary>
     public IPEndPoint? Primary { get; init; }
 
-    /// <summary>What shows that a client or another silo belongs here; null is the secret that this user has on this machine.</summary>
+    /// <summary>The credentials that authenticate clients and other silos; null uses this user's secret on this machine.</summary>
     public Credentials? Credentials { get; init; }
 
-    /// <summary>Who may do what over HTTP; null where everybody on the machine may look.</summary>
+    /// <summary>The HTTP access tokens; null gives everyone on this machine the role <c>look</c>.</summary>
     public AccessTokens? Tokens { get; init; }
 
-    /// <summary>Where what callers name may lie; null where that is anywhere.</summary>
+    /// <summary>The folders to which callers' paths are restricted; null allows any path.</summary>
     public CallersRoots? Roots { get; init; }
 
     /// <summary>Models that answer at <see cref="HttpPort"/> in OpenAI's protocol; null serves none.</summary>
@@ -55,7 +55,7 @@ public sealed record ServerOptions
     /// <summary>The graders that callers may name. Callers cannot bring others.</summary>
     public IReadOnlyList<GraderRecipe> Graders { get; init; } = [];
 
-    /// <summary>Whether it ends with one command of a console, so that its pages cannot resume runs.</summary>
+    /// <summary>Whether the silo lives only for one console command, so that its pages cannot resume runs.</summary>
     public bool IsEmbedded { get; init; }
 
     /// <summary>Whether it belongs to the cluster of <c>cluster up</c>.</summary>

@@ -3,8 +3,8 @@ using Microsoft.Data.Sqlite;
 namespace SelfJudge.Hosting;
 
 /// <summary>
-/// A SQLite file as the store of Orleans' ADO.NET grain storage. The provider brings no schema for it, so this one is
-/// ours: one row per grain state, and the queries by the names under which the provider looks them up.
+/// A SQLite file as the store of Orleans' ADO.NET grain storage. The provider ships no SQLite schema, so this class defines one: a row per
+/// grain state, and the queries under the names that the provider looks up.
 /// </summary>
 public static class SqliteStorage
 {

@@ -7,9 +7,9 @@ using Orleans.Streams;
 namespace SelfJudge.Hosting;
 
 /// <summary>
-/// The queue under the triplet stream: that of Orleans' memory streams, but whoever reads it waits instead of polling. The
-/// device has nothing to do while a step's last triplets are on their way: what this silo puts in wakes the reader at once,
-/// and what other silos put in is found by looking. Looks grow rarer while nothing comes, so an idle silo rests.
+/// The queue behind the triplet stream: Orleans' memory stream queue, with a reader that waits for events. The device is idle while a
+/// step's last triplets are in transit, so events from this silo wake the reader at once. Events from other silos are found by polling,
+/// which backs off while nothing arrives so that an idle silo does little work.
 /// </summary>
 public sealed class TripletQueue(string name, StreamCacheEvictionOptions cache, StreamStatisticOptions statistics,
     HashRingStreamQueueMapperOptions queues, IServiceProvider services, IGrainFactory grains, ILoggerFactory loggers, TimeProvider time)

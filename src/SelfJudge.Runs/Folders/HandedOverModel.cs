@@ -5,10 +5,10 @@ using SelfJudge.Preferences.Recipes;
 
 namespace SelfJudge.Runs.Folders;
 
-/// <summary>The model that a run's name stands for: that of its last stage or, with a control, the one that it chose.</summary>
+/// <summary>Finds a run's resulting model: that of its last stage or, if the run has a control, the one that it chose.</summary>
 public static class HandedOverModel
 {
-    /// <summary>Its stage; null if the run handed over the model that it started from.</summary>
+    /// <summary>The stage that trained the model; null if the result is the model that the run started from.</summary>
     /// <exception cref="InvalidDataException">The run has not chosen yet, or its result is damaged.</exception>
     public static StageRecipe? StageOf(RunFolder run, Recipe recipe)
     {
@@ -21,7 +21,7 @@ public static class HandedOverModel
         return recipe.Stages.FirstOrDefault(s => s.Name == chosen);
     }
 
-    /// <summary>Its folder, which may not be there yet.</summary>
+    /// <summary>The model's folder, which may not exist yet.</summary>
     /// <exception cref="InvalidDataException">As <see cref="StageOf"/>, or the run handed over random weights.</exception>
     public static string FolderOf(RunFolder run, Recipe recipe) => StageOf(run, recipe) is { } stage ? run.OutputOf(recipe, stage)
         : recipe.Model.Path ?? throw new InvalidDataException($"run {run.Name} left no model that is better than its random weights");

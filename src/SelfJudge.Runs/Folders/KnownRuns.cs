@@ -8,7 +8,7 @@ public static class KnownRuns
 
     private static readonly EnumerationOptions NoLinks = new() { AttributesToSkip = FileAttributes.ReparsePoint | FileAttributes.Hidden };
 
-    /// <summary>Where this user's programs keep what outlives them.</summary>
+    /// <summary>The folder in which this user's programs keep persistent state.</summary>
     public static string StateFolder => Path.Combine(Environment.GetEnvironmentVariable("XDG_STATE_HOME") is { Length: > 0 } state ? state
         : Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".local", "state"), "selfjudge");
 

@@ -27,7 +27,7 @@ public sealed record RunFolder(string Path)
     public string TensorBoard => In("tensorboard");
     public string TripletJournal => In("triplets.jsonl");
     public string Triplets => In("triplets.parquet");
-    /// <summary>Every response that was rewarded by itself, with its reward.</summary>
+    /// <summary>Every response that was rewarded individually, with its reward.</summary>
     public string Samples => In("samples.jsonl");
     /// <summary>Some prompts of each stage with all their samples and their bracket.</summary>
     public string Brackets => In("brackets.jsonl");

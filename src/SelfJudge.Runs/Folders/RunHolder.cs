@@ -3,7 +3,7 @@ using System.Text.Json;
 
 namespace SelfJudge.Runs.Folders;
 
-/// <summary>Who executes a run, as its folder says.</summary>
+/// <summary>The process or cluster that executes a run, according to the run's folder.</summary>
 /// <param name="Pages">The pages of the executing process; null if a cluster executes the run, or the process has none yet.</param>
 public sealed record RunHolder(bool IsCluster, Uri? Pages)
 {

@@ -11,7 +11,7 @@ namespace SelfJudge.Runs.Folders;
 /// </summary>
 public static class RunMarker
 {
-    /// <summary>A run, and a folder that holds runs.</summary>
+    /// <summary>The kinds of marked folder: a run, and a folder that holds runs.</summary>
     public const string Run = "run", Runs = "runs";
 
     private const int Version = 1;

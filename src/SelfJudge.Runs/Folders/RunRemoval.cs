@@ -14,7 +14,7 @@ public sealed class RunRemoval
     private readonly List<string> _paths;
 
     /// <param name="keepsResult">True to prune: the final model, its base, the figures and the report stay.</param>
-    /// <exception cref="RunFolderException">It is no run, is under way, or has no result to keep.</exception>
+    /// <exception cref="RunFolderException">The folder is not a run, or the run is active or has no result to keep.</exception>
     public RunRemoval(RunFolder run, bool keepsResult)
     {
         if (!RunMarker.IsRun(run))

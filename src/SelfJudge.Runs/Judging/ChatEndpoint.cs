@@ -13,7 +13,7 @@ using SelfJudge.Preferences.Templates;
 
 namespace SelfJudge.Runs.Judging;
 
-/// <summary>A chat endpoint cannot be asked. Its message says what its user can do, and never shows the key.</summary>
+/// <summary>A request to a chat endpoint failed. The message says what the user can do, and never shows the key.</summary>
 public sealed class ChatEndpointException(string message) : Exception(message);
 
 /// <summary>A model behind an OpenAI-compatible address.</summary>
@@ -73,8 +73,8 @@ public sealed class ChatEndpoint : DelegatingChatClient
         return new ChatEndpoint(client.AsIChatClient(), endpoint, address, key);
     }
 
-    /// <exception cref="ChatEndpointException">The endpoint cannot be reached, refuses, fails again and again, or answers something
-    /// else.</exception>
+    /// <exception cref="ChatEndpointException">The endpoint is unreachable, refuses the request, fails repeatedly, or returns an unexpected
+    /// response.</exception>
     public override async Task<ChatResponse> GetResponseAsync(IEnumerable<Microsoft.Extensions.AI.ChatMessage> messages,
         ChatOptions? options = null, CancellationToken cancellationToken = default)
     {

@@ -26,7 +26,7 @@ public sealed class ChatJudges(IEnumerable<JudgeKind> registered)
     /// <exception cref="ChatEndpointException">The environment variable of its key is not set.</exception>
     public void Open(string id, JudgeEndpoint endpoint) => Open(id, new JudgeRef.Endpoint(endpoint));
 
-    /// <summary>Null where the id is that of a model.</summary>
+    /// <summary>Finds an open judge by its id; null if the id belongs to a model.</summary>
     public IPairJudge? Find(string id) => FindExternal(id) is { } judge ? SinglePairJudge.Of(judge) : null;
 
     /// <summary>Closes the judges of a run.</summary>

@@ -8,7 +8,7 @@ using SelfJudge.Runs.Models;
 
 namespace SelfJudge.Runs.Judging;
 
-/// <summary>Says what a judge is: an external one, or models of ours.</summary>
+/// <summary>Describes a judge: either an external one, or models on a model host.</summary>
 /// <param name="Id">Its id in requests to a model host.</param>
 /// <param name="Models">The models that a host loads for it, in order, with the judge last. Empty if the judge is not a model or is already
 /// loaded.</param>

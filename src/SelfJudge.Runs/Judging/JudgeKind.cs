@@ -13,14 +13,14 @@ public abstract class JudgeKind
     /// <summary>The kinds that every silo and the console have.</summary>
     public static IReadOnlyList<JudgeKind> BuiltIn { get; } = [new OracleKind(), new EndpointKind(), new LengthKind()];
 
-    /// <summary>What stands before the colon: two or more lower-case letters, digits and hyphens.</summary>
+    /// <summary>The name before the colon: two or more lower-case letters, digits and hyphens.</summary>
     public abstract string Name { get; }
 
     public abstract JudgeAbilities Abilities { get; }
 
     /// <summary>Opens a judge, which many prompts then ask at once. It is disposed if it is disposable and belongs to one run.</summary>
     /// <param name="judge">A <see cref="JudgeRef.Registered"/>, for all kinds but the oracle and endpoints.</param>
-    /// <exception cref="RecipeException">The argument means nothing to this kind; the message says what to write.</exception>
+    /// <exception cref="RecipeException">The argument is not valid for this kind; the message says what to write.</exception>
     public abstract IJudge Open(JudgeRef judge);
 
     /// <summary>Finds out before a run's first step whether the judge will work. By default it is only opened.</summary>

@@ -6,10 +6,10 @@ using SelfJudge.Preferences.Templates;
 
 namespace SelfJudge.Runs.Judging;
 
-/// <summary>Has a model asked in the form in which it was taught to judge. In the other form its verdicts are noise.</summary>
+/// <summary>Makes a model judge in the form it was trained for, pairwise or pointwise. In the other its verdicts are noise.</summary>
 public static class TaughtForms
 {
-    /// <summary>The recipe with the pointwise templates of its model, if it has such and the recipe names no form.</summary>
+    /// <summary>Returns the recipe with its model's pointwise templates, if the model has any and the recipe names no form.</summary>
     /// <exception cref="CheckpointException">The model's card is damaged.</exception>
     public static Recipe Adopt(Recipe recipe)
     {

@@ -8,7 +8,7 @@ using SelfJudge.Runs.Folders;
 
 namespace SelfJudge.Runs.Logs;
 
-/// <summary>A sample as a person reads it, with what repeats it.</summary>
+/// <summary>A sample's text, with the seed and policy version that reproduce it.</summary>
 public sealed record ShownSample(string Text, ulong Seed, long PolicyVersion);
 
 /// <summary>A prompt with all its samples and their bracket: one line of <c>brackets.jsonl</c>.</summary>

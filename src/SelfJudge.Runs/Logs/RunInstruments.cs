@@ -4,8 +4,8 @@ using SelfJudge.Modeling.Hosting;
 
 namespace SelfJudge.Runs.Logs;
 
-/// <summary>The last figures of every running stage as gauges, by the names that metrics.jsonl uses, and what the model host has
-/// done.</summary>
+/// <summary>Publishes the latest metrics of every running stage as gauges, named as in metrics.jsonl, along with the model host's
+/// activity.</summary>
 public sealed class RunInstruments : IDisposable
 {
     public const string MeterName = "SelfJudge.Actors";

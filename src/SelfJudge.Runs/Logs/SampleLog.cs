@@ -45,14 +45,14 @@ public sealed class SampleLog : IDisposable
     private readonly RunFolder _folder;
     private readonly StepJournal<SampleRow> _journal;
 
-    /// <param name="isWritten">Whether rows are to come.</param>
+    /// <param name="isWritten">Whether rows will be written.</param>
     public SampleLog(RunFolder folder, long lastRunStep, bool isWritten) =>
         (_folder, _journal) = (folder, new StepJournal<SampleRow>(folder.Samples, Json, r => r.RunStep <= lastRunStep, isWritten));
 
     /// <summary>Logs rows, which are on disk when the call returns.</summary>
     public void Write(IReadOnlyList<SampleRow> rows) => _journal.Write(rows);
 
-    /// <summary>What a stage has gathered, in the order of its steps, prompts and samples.</summary>
+    /// <summary>Reads a stage's samples, ordered by step, prompt and sample.</summary>
     public IEnumerable<SampleRow> Read(string stage) =>
         JsonLines.ReadLog(_folder.Samples, line => JsonLines.Deserialize<SampleRow>(line, Json)).Where(r => r.Stage == stage);
 

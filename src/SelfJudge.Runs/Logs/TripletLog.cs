@@ -85,7 +85,7 @@ public sealed class TripletLog : IDisposable
         File.Delete(folder.TripletJournal);
     }
 
-    /// <summary>Every row of a finished run, in the order of training; none where it has none.</summary>
+    /// <summary>Reads every row of a finished run, in training order; empty if the run has none.</summary>
     public static async Task<IReadOnlyList<TripletRow>> ReadAll(RunFolder folder)
     {
         if (!File.Exists(folder.Triplets))

@@ -5,8 +5,8 @@ using SelfJudge.Preferences.Templates;
 
 namespace SelfJudge.Runs.Logs;
 
-/// <summary>A triplet that was trained on, and where it came from: one row of <c>triplets.parquet</c>. Prompt and responses stand in TRL's
-/// columns, as turns.</summary>
+/// <summary>A triplet that was trained on, and where it came from: one row of <c>triplets.parquet</c>. The prompt and responses are stored
+/// as turns in TRL's columns.</summary>
 public class TripletRow
 {
     [JsonPropertyName("run_step")]
@@ -42,7 +42,7 @@ public class TripletRow
     [JsonPropertyName("orders_agree")]
     public bool OrdersAgree { get; set; }
 
-    /// <summary>What likelihood added to the judge's log-odds of the chosen one, in nats; 0 where the judge decided alone.</summary>
+    /// <summary>The likelihood prior added to the judge's log-odds of the chosen response, in nats; 0 if the judge decided alone.</summary>
     [JsonPropertyName("prior")]
     public double Prior { get; set; }
 

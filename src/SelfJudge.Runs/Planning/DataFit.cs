@@ -16,7 +16,7 @@ public sealed record FitNote(string Text, bool IsWarning);
 /// <summary>Whether a recipe's stages fit their data: steps larger than the data, and sequences longer than the model takes.</summary>
 public static class DataFit
 {
-    /// <summary>A larger share of cut sequences is a warning.</summary>
+    /// <summary>The share of truncated sequences above which the user is warned.</summary>
     public const double WarnAbove = 0.2;
 
     // This many pairs give the share to within about 4 %, and take a second or two.
@@ -49,8 +49,8 @@ public static class DataFit
         return [.. notes.DistinctBy(n => n.Text)];
     }
 
-    /// <summary>Looks whether the judge templates fit, wherever one of the run's own models will be asked with them.</summary>
-    /// <exception cref="ArgumentException">One does not.</exception>
+    /// <summary>Checks that the judge templates fit, wherever one of the run's own models will judge with them.</summary>
+    /// <exception cref="ArgumentException">A template does not fit.</exception>
     public static void CheckJudgeTemplates(Recipe recipe, TrainingData data, PromptEncoder encoder)
     {
         // Every policy is measured as a judge when its stage ends, even one that was never taught.
@@ -68,8 +68,8 @@ public static class DataFit
             }
     }
 
-    /// <summary>Looks whether the model's template takes the data's dialogues: <see cref="PromptEncoder.CheckRoles"/>.</summary>
-    /// <exception cref="InvalidDataException">It refuses one.</exception>
+    /// <summary>Checks that the model's template accepts the data's dialogues: <see cref="PromptEncoder.CheckRoles"/>.</summary>
+    /// <exception cref="InvalidDataException">The template rejects a dialogue.</exception>
     public static void CheckRoles(TrainingData data, PromptEncoder encoder)
     {
         var pairs = ReferenceEquals(data.Answers, data.Pairs) ? data.Pairs : data.Answers.Concat(data.Pairs);
@@ -119,7 +119,7 @@ public static class DataFit
         return notes;
     }
 
-    /// <summary>What each part weighs in the loss of the stages that teach judging, by their first step.</summary>
+    /// <summary>Reports each part's share of the loss in the first step of every stage that teaches judging.</summary>
     public static IEnumerable<FitNote> LossShares(Recipe recipe, TrainingData data, PromptEncoder encoder)
     {
         foreach (var stage in recipe.Stages.Where(s => s.JudgePairs > 0))

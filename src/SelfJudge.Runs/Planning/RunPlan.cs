@@ -2,7 +2,7 @@ using SelfJudge.Modeling.Planning;
 
 namespace SelfJudge.Runs.Planning;
 
-/// <summary>What a run will need.</summary>
+/// <summary>The resources that a run will need.</summary>
 public sealed record RunPlan
 {
     public required string Recipe { get; init; }
@@ -19,7 +19,7 @@ public sealed record RunPlan
     /// <summary>The device's memory in bytes, or the amount that the user named; null if unknown.</summary>
     public required long? Memory { get; init; }
 
-    /// <summary>The data's files; null where lengths are assumed, which <see cref="Notes"/> say.</summary>
+    /// <summary>The data's files; null if lengths are assumed, as <see cref="Notes"/> then explains.</summary>
     public required string? Data { get; init; }
 
     /// <summary>The longest sequence in tokens.</summary>
@@ -33,7 +33,7 @@ public sealed record RunPlan
     public double? Seconds { get; init; }
 }
 
-/// <summary>What a stage will need.</summary>
+/// <summary>The resources that a stage will need.</summary>
 public sealed record StagePlan
 {
     public required string Name { get; init; }
@@ -65,7 +65,7 @@ public sealed record StagePlan
     /// <summary>The size of the model or adapter that the stage leaves.</summary>
     public required long OutputBytes { get; init; }
 
-    /// <summary>What a dry run took; null where there was none.</summary>
+    /// <summary>The measurements of a dry run; null if there was none.</summary>
     public StageMeasurement? Measured { get; init; }
 }
 
@@ -85,7 +85,7 @@ public sealed record BatchPlan(int Sequences, int Longest, long Packed, long Tra
 /// <param name="DeviceBytes">The memory that the stage would take with only this setting changed.</param>
 public sealed record Remedy(string Setting, long DeviceBytes);
 
-/// <summary>What a dry run of a stage's longest step took, and a typical step's time.</summary>
+/// <summary>The measurements from a dry run of a stage's longest step, and a typical step's time.</summary>
 /// <param name="PeakBytes">The peak resident memory of the process.</param>
 /// <param name="GrownBytes">How far the peak exceeds the memory before the first model was loaded.</param>
 /// <param name="StepSeconds">The time of a typical step: sampling, judging and training.</param>

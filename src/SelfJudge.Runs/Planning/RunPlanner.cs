@@ -28,8 +28,8 @@ public sealed record PlanTarget(string Device, int FrozenBytes, long? Memory, Mo
     public int Workers => IsCpu ? Host.Workers : 1;
 }
 
-/// <summary>What a run will need, computed from its recipe, its model's shape and the longest of its data, and measured where the model is
-/// at hand.</summary>
+/// <summary>Estimates the resources that a run will need from its recipe, its model's shape and its longest data, and measures them if the
+/// model is available.</summary>
 /// <param name="recipe">The recipe, with steps in place of epochs if there is data.</param>
 /// <param name="data">Null if the data is not available. Every sequence then counts with the maximal length.</param>
 public sealed class RunPlanner(Recipe recipe, TrainingData? data, PlanTarget target)
@@ -43,7 +43,7 @@ public sealed class RunPlanner(Recipe recipe, TrainingData? data, PlanTarget tar
     private readonly List<string> _notes = [];
     private readonly List<MemoryItem> _earlier = []; // what earlier stages leave in memory
 
-    /// <param name="dryRun">Whether to measure, where the weights are there.</param>
+    /// <param name="dryRun">Whether to measure with a dry run, if the weights are available.</param>
     /// <param name="progress">Receives a message for each dry run.</param>
     /// <exception cref="InvalidDataException">The folder holds no model, or is damaged.</exception>
     /// <exception cref="ArgumentException">A judge template cannot be used with the model's tokenizer and length.</exception>

@@ -3,7 +3,7 @@ using SelfJudge.Preferences.Recipes;
 
 namespace SelfJudge.Runs.Reporting;
 
-/// <summary>What a run is worth, in the words that console, pages and report show first.</summary>
+/// <summary>The summary of a run's result that the console, pages and report show first.</summary>
 /// <param name="Outcome">How its last model compares with the baseline; null where it was compared with none.</param>
 /// <param name="Judge">Whether the judge that it learned from can be trusted; null where that was not measured.</param>
 public sealed record Headline(string? Outcome, string? Judge, bool IsJudgeDoubtful)

@@ -54,5 +54,5 @@ internal sealed class JudgeGate(StageContext context, ChatJudges chats, PhaseMet
     }
 }
 
-/// <summary>A stage's judge knows too little for the recipe's <c>judge.gate</c>.</summary>
+/// <summary>A stage's judge is too weak to pass the recipe's <c>judge.gate</c>.</summary>
 public sealed class JudgeGateException(string message) : Exception(message);

@@ -3,14 +3,14 @@ using Microsoft.AspNetCore.Http;
 
 namespace SelfJudge.Hosting;
 
-/// <summary>A page: it loads what it shows, and is then rendered once.</summary>
+/// <summary>The base class of pages. A page loads its data and is then rendered once.</summary>
 public abstract class PageBase : ComponentBase
 {
-    /// <summary>The run in its address; empty where there is none.</summary>
+    /// <summary>The run id in the page's URL; empty if there is none.</summary>
     [Parameter]
     public string Id { get; set; } = "";
 
-    /// <summary>The batch in its address; empty where there is none.</summary>
+    /// <summary>The batch id in the page's URL; empty if there is none.</summary>
     [Parameter]
     public string Batch { get; set; } = "";
 
@@ -36,7 +36,7 @@ public abstract class PageBase : ComponentBase
     private protected int? Number(string name) => int.TryParse(Query[name], out var number) ? number : null;
 }
 
-/// <summary>What all pages have around their content.</summary>
+/// <summary>The layout that all pages share.</summary>
 public sealed partial class PageFrame;
 
 /// <summary>The buttons that prune and delete a run.</summary>
@@ -54,25 +54,25 @@ public sealed partial class RunPage;
 /// <summary>A prompt's samples and their tournament, as it is played.</summary>
 public sealed partial class BracketPage;
 
-/// <summary>What a run learned from, to browse and search.</summary>
+/// <summary>A page for browsing and searching the samples that a run learned from.</summary>
 public sealed partial class SamplesPage;
 
 /// <summary>A person's blind choices, compared with the judge's.</summary>
 public sealed partial class JudgePage;
 
-/// <summary>A person teaches a run, one pair at a time.</summary>
+/// <summary>A page on which a person labels pairs for a run, one at a time.</summary>
 public sealed partial class LabelPage;
 
-/// <summary>A person asks a served model, and watches its tournament.</summary>
+/// <summary>A page for prompting a served model and watching its tournament.</summary>
 public sealed partial class PlayPage;
 
 /// <summary>The actors, devices, silos and events of the cluster.</summary>
 public sealed partial class ClusterPage;
 
-/// <summary>What one prompt grain is doing, or what it came to in a batch.</summary>
+/// <summary>The current activity of one prompt grain, or its result in a batch.</summary>
 public sealed partial class PromptPage;
 
-/// <summary>A batch: how far it is, its grains and its answers.</summary>
+/// <summary>A batch: its progress, grains and answers.</summary>
 public sealed partial class BatchPage;
 
 /// <summary>The form for a new batch.</summary>
@@ -96,5 +96,5 @@ public sealed partial class StateBadge;
 /// <summary>A button that leads to the form for a new batch.</summary>
 public sealed partial class SubmitHelp;
 
-/// <summary>What Razor makes of the imports of all pages.</summary>
+/// <summary>The class that Razor generates for the pages' shared imports.</summary>
 public partial class _Imports;

@@ -5,7 +5,7 @@ using SelfJudge.Runs.Worlds;
 
 namespace SelfJudge.Runs.Stages;
 
-/// <summary>What a step's samples and verdicts looked like, under the names that dashboards know.</summary>
+/// <summary>Metrics of a step's samples and verdicts, under the names that dashboards use.</summary>
 public static class RolloutFigures
 {
     /// <summary>

@@ -7,7 +7,7 @@ namespace SelfJudge.Hosting;
 /// <summary>A part of a page that shows the cluster's view.</summary>
 public abstract class ViewPart : ComponentBase
 {
-    /// <summary>The id of the job that it is about, if it is about one.</summary>
+    /// <summary>The id of the job that this part shows, if any.</summary>
     [Parameter]
     public string? Job { get; set; }
 
