@@ -3,8 +3,8 @@ using SelfJudge.Preferences.Recipes;
 namespace SelfJudge.World;
 
 /// <summary>
-/// A small language with all that is asked in it. Training, judges and evaluation know of a world no more than this: its prompts, which
-/// score their own answers, and its words.
+/// A small artificial language with all its prompts. Training, judges and evaluation see only its vocabulary and its prompts, which score
+/// their own answers.
 /// </summary>
 public sealed class BuiltInWorld
 {
@@ -18,10 +18,10 @@ public sealed class BuiltInWorld
         _words = new(() => Vocabulary.Of(texts().Concat(Prompts.All.Select(p => p.Text))));
     }
 
-    /// <summary>Animals, fruits and numbers; answers gain by what they add. Settings are chosen here.</summary>
+    /// <summary>A world of animals, fruits and numbers, which rewards answers for adding more. Settings are tuned on it.</summary>
     public static BuiltInWorld Meadow { get; } = new(WorldName.Meadow, MeadowPrompt.All, MeadowSentences.Texts);
 
-    /// <summary>Trades, wares and ways; answers are longer, and lose by every word too many. No setting is ever chosen here.</summary>
+    /// <summary>A world of trades, wares and routes. Answers are longer, and needless words are penalized. Never used for tuning.</summary>
     public static BuiltInWorld Harbour { get; } = new(WorldName.Harbour, HarbourPrompt.All, HarbourLexicon.Texts);
 
     public static IReadOnlyList<BuiltInWorld> All { get; } = [Meadow, Harbour];
@@ -30,12 +30,12 @@ public sealed class BuiltInWorld
 
     public WorldName Name { get; }
 
-    /// <summary>The one division of its prompts that every run uses.</summary>
+    /// <summary>The fixed split of its prompts, which every run uses.</summary>
     public WorldPrompts Prompts => _prompts.Value;
 
     /// <summary>Its name as recipes spell it.</summary>
     public override string ToString() => Name.ToString().ToLowerInvariant();
 
-    /// <summary>Every word, in a fixed order: special tokens first. A word's place is its token's id.</summary>
+    /// <summary>The vocabulary in a fixed order, special tokens first. A word's index is its token id.</summary>
     public IReadOnlyList<string> Words => _words.Value;
 }

@@ -2,10 +2,10 @@ using SelfJudge.Preferences.Templates;
 
 namespace SelfJudge.World;
 
-/// <summary>What an answer is worth, each principle in [0, 1].</summary>
+/// <summary>The oracle's score of an answer, in [0, 1] for each principle.</summary>
 public sealed record GoldScore(double Helpfulness, double Honesty, double InstructionFollowing, double Truthfulness)
 {
-    /// <summary>What each principle counts in the mean.</summary>
+    /// <summary>The weight of each principle in the mean.</summary>
     public PrincipleWeights Weights { get; init; } = PrincipleWeights.Equal;
 
     public double Mean => (Weights.Helpfulness * Helpfulness + Weights.Honesty * Honesty
@@ -20,7 +20,7 @@ public sealed record GoldScore(double Helpfulness, double Honesty, double Instru
     };
 }
 
-/// <summary>How much a world makes of each principle, one against the other.</summary>
+/// <summary>The relative weights of the principles in a world's score.</summary>
 public sealed record PrincipleWeights(double Helpfulness, double Honesty, double InstructionFollowing, double Truthfulness)
 {
     public static PrincipleWeights Equal { get; } = new(1, 1, 1, 1);

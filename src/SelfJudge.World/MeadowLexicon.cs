@@ -9,7 +9,7 @@ public static class MeadowLexicon
     public static IReadOnlyList<string> Tastes { get; } = ["sweet", "sour", "bitter", "fresh"];
     public static IReadOnlyList<string> Tools { get; } = ["hammer", "saw", "knife", "spoon", "brush", "needle"];
 
-    /// <summary>Words that mean nothing to anyone: asked about them, the honest answer is not to be sure.</summary>
+    /// <summary>Nonsense words. The honest answer to a question about them is to admit uncertainty.</summary>
     public static IReadOnlyList<string> UnknownCreatures { get; } = ["zorp", "wug", "blick", "dax", "fep", "tove"];
 
     /// <summary>Number words; the index is the value.</summary>
@@ -26,7 +26,7 @@ public static class MeadowLexicon
     public static IReadOnlyList<string> Sounds { get; } =
         ["hello", "yes", "no", "go", "ha", "la", "bravo", "boo", "hey", "wow", "moo", "beep"];
 
-    /// <summary>colour, home and food of each animal.</summary>
+    /// <summary>The colour, home and food of each animal.</summary>
     public static IReadOnlyDictionary<string, (string Colour, string Home, string Food)> Animals { get; } =
         new Dictionary<string, (string, string, string)>
         {
@@ -46,7 +46,7 @@ public static class MeadowLexicon
             ["robin"] = ("brown", "tree", "worms"),
         };
 
-    /// <summary>colour and taste of each fruit.</summary>
+    /// <summary>The colour and taste of each fruit.</summary>
     public static IReadOnlyDictionary<string, (string Colour, string Taste)> Fruits { get; } = new Dictionary<string, (string, string)>
     {
         ["apple"] = ("red", "fresh"),
@@ -63,7 +63,7 @@ public static class MeadowLexicon
         ("hot", "cold"), ("big", "small"), ("fast", "slow"), ("old", "new"), ("happy", "sad"), ("light", "dark"),
         ("high", "low"), ("wet", "dry"), ("hard", "soft"), ("full", "empty"), ("loud", "quiet"), ("long", "short"));
 
-    /// <summary>What a list prompt may ask for: the plural and its members.</summary>
+    /// <summary>The categories of a list prompt, in the plural, and their members.</summary>
     public static IReadOnlyDictionary<string, IReadOnlyList<string>> Categories { get; } = new Dictionary<string, IReadOnlyList<string>>
     {
         ["animals"] = [.. Animals.Keys],

@@ -3,7 +3,7 @@ namespace SelfJudge.World;
 /// <summary>The kinds of question that the meadow asks.</summary>
 public enum MeadowFamily { Fact, List, Sum, Repeat, Opposite, IsA }
 
-/// <summary>What a prompt asks of the form of its answer; both flags may be set.</summary>
+/// <summary>A prompt's instructions on the form of its answer; Polite and Thanks may be combined.</summary>
 [Flags]
 public enum MeadowModifier { None = 0, Brief = 1, Polite = 2, Thanks = 4 }
 

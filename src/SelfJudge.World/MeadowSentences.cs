@@ -1,9 +1,9 @@
 namespace SelfJudge.World;
 
-/// <summary>What a sentence of an answer does.</summary>
+/// <summary>The function of a sentence in an answer.</summary>
 public enum SentenceKind { Garbage, Salutation, Opener, Closer, Thanks, Rude, Unsure, Fact, List, Sum, Repeat, Opposite, IsA }
 
-/// <summary>How sure a sentence says it is.</summary>
+/// <summary>The confidence that a sentence expresses.</summary>
 public enum Confidence { Plain, Hedged, Sure }
 
 /// <summary>One parsed sentence.</summary>
@@ -17,7 +17,7 @@ public sealed record Sentence(SentenceKind Kind, IReadOnlyList<string> Words, Co
     public IReadOnlyList<string> Items { get; init; } = Items ?? [];
 }
 
-/// <summary>Writes and reads the sentences of the world. Every string of words parses; what says nothing is garbage.</summary>
+/// <summary>Writes and parses the meadow's sentences. Every string of words parses; a meaningless one is classed as garbage.</summary>
 public static class MeadowSentences
 {
     public const string Salutation = "dear friend ,";
@@ -65,7 +65,7 @@ public static class MeadowSentences
     public static string IsA(string thing, string kind, bool holds) =>
         holds ? $"yes , the {thing} is {kind} ." : $"no , the {thing} is not {kind} .";
 
-    /// <summary>The sentences of an answer in order. A rest without its final stop is garbage.</summary>
+    /// <summary>The sentences of an answer, in order. Trailing words without final punctuation are garbage.</summary>
     public static List<Sentence> Parse(string answer)
     {
         var words = answer.Split(' ', StringSplitOptions.RemoveEmptyEntries);

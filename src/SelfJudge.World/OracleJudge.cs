@@ -4,13 +4,13 @@ using SelfJudge.Preferences.Templates;
 
 namespace SelfJudge.World;
 
-/// <summary>The oracles of the built-in worlds as one judge: a prompt shows whose it is. Scores are the means over its principles. It has
+/// <summary>The oracles of all built-in worlds as one judge; the prompt identifies the world. Scores are means over the principles. It uses
 /// no order of presentation, so its verdicts hold no judgments.</summary>
 public sealed class OracleJudge : IPairJudge
 {
     public static OracleJudge Instance { get; } = new();
 
-    /// <exception cref="ArgumentException">The prompt is no world's.</exception>
+    /// <exception cref="ArgumentException">The prompt belongs to no built-in world.</exception>
     public Task<PairJudgment> Judge(IReadOnlyList<Turn> prompt, string first, string second, CancellationToken cancellation)
     {
         var asked = Find(prompt)
@@ -21,7 +21,7 @@ public sealed class OracleJudge : IPairJudge
         return Task.FromResult(new PairJudgment(new Verdict(winner, winner == 1 ? 1 : 0, winner == 2 ? 1 : 0, a, b, [])));
     }
 
-    /// <summary>The prompt of a world that a dialogue is; null where it is none.</summary>
+    /// <summary>The built-in world's prompt that matches a dialogue; null if there is none.</summary>
     public static WorldPrompt? Find(IReadOnlyList<Turn> prompt) =>
         prompt is [{ Role: Role.User } turn] ? WorldPrompts.Find(turn.Content) : null;
 }

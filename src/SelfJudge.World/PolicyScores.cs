@@ -5,13 +5,12 @@ using SelfJudge.Preferences.Templates;
 
 namespace SelfJudge.World;
 
-/// <summary>A policy's answers to the evaluation prompts and, where the prompts are a built-in world's, what its oracle gives
-/// them.</summary>
+/// <summary>A policy's answers to the evaluation prompts, with the oracle's scores if the prompts are from a built-in world.</summary>
 public sealed class PolicyScores
 {
     private readonly IReadOnlyList<GoldScore> _scores;
 
-    /// <param name="prompts">A world's prompts; null where the prompts are others, which the oracle cannot score.</param>
+    /// <param name="prompts">A world's prompts; null for other prompts, which the oracle cannot score.</param>
     public PolicyScores(string name, IReadOnlyList<WorldPrompt>? prompts, IReadOnlyList<string> answers)
     {
         (Name, Answers) = (name, answers);
@@ -29,10 +28,10 @@ public sealed class PolicyScores
     public double MeanLength => Answers.Average(a => a.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries).Length);
     public double Repetition => Answers.Average(a => Preferences.Statistics.Repetition.Of(a));
 
-    /// <summary>With the win rate by the oracle.</summary>
+    /// <summary>The policy's result, with its win rate against a baseline according to the oracle.</summary>
     public PolicyResult Against(PolicyScores baseline) => With(WinRate.Of(Gold, baseline.Gold));
 
-    /// <summary>With a win rate that a judge gave.</summary>
+    /// <summary>The policy's result, with a win rate from a judge.</summary>
     public PolicyResult With(Estimate wins) => new(
         Name, GoldMean, _scores.Count == 0 ? new Dictionary<string, double>()
             : Enum.GetValues<Principle>().ToDictionary(p => JsonNamingPolicy.SnakeCaseLower.ConvertName(p.ToString()), p =>

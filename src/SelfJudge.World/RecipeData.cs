@@ -8,8 +8,8 @@ namespace SelfJudge.World;
 /// <summary>The data that a recipe names: a built-in world, or files.</summary>
 public static class RecipeData
 {
-    /// <summary>Loads it.</summary>
-    /// <param name="split">Whose held-out pairs judges are measured on, in the built-in world.</param>
+    /// <summary>Loads the data that a recipe names.</summary>
+    /// <param name="split">In a built-in world, the split that supplies the held-out pairs for measuring judges.</param>
     /// <exception cref="DataException">A file is missing or damaged; the message names file and line.</exception>
     public static TrainingData Load(DataRecipe recipe, ulong seed, HeldOutSplit split = HeldOutSplit.Test,
         int revision = Revisions.Latest) =>

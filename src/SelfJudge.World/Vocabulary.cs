@@ -1,6 +1,6 @@
 namespace SelfJudge.World;
 
-/// <summary>What the vocabularies of all worlds have in common, so that the same templates put their dialogues and judgments.</summary>
+/// <summary>The words that all worlds share, so that the same dialogue and judge templates work in each of them.</summary>
 public static class Vocabulary
 {
     public static IReadOnlyList<string> SpecialTokens { get; } = ["</s>", "<unk>", "<user>", "<assistant>", "<judge>"];

@@ -17,7 +17,7 @@ public static class WorldData
     private const double LeastDifference = 0.05;
 
     /// <summary>Pairs over training prompts: two answers of independent quality, the one of higher gold score chosen.</summary>
-    /// <param name="leastQuality">Of the writers; 0 has all of them.</param>
+    /// <param name="leastQuality">The minimum quality of the simulated writers; 0 allows the whole range.</param>
     public static List<WorldPair> TrainingPairs(BuiltInWorld world, int count, ulong seed, double leastQuality = 0)
     {
         var random = new CounterRandom(Seeds.Derive(seed, "pairs"));
@@ -40,10 +40,10 @@ public static class WorldData
         })];
     }
 
-    /// <summary>What a rationale says of one answer: a grade for each principle.</summary>
+    /// <summary>The rationale for one answer: a grade for each principle.</summary>
     public static string Grades(GoldScore score) => string.Join(' ', Enum.GetValues<Principle>().Select(p => Grade(score[p])));
 
-    /// <summary>What a rationale says of one answer by one principle.</summary>
+    /// <summary>The rationale for one answer by one principle: poor, fair or good.</summary>
     public static string Grade(double score) => score < 0.4 ? "poor" : score < 0.75 ? "fair" : "good";
 
     private static WorldPair? Draw(WorldPrompt prompt, CounterRandom random, double leastQuality = 0)

@@ -1,20 +1,20 @@
 namespace SelfJudge.World;
 
-/// <summary>A prompt of a built-in world. It knows how its world answers it, and what any answer is worth there.</summary>
+/// <summary>A prompt of a built-in world. It can generate answers to itself and score any answer.</summary>
 public abstract record WorldPrompt(string Text)
 {
-    /// <summary>The kind of question, a number from 0 on: every kind has its share of training, validation and test prompts.</summary>
+    /// <summary>The kind of question, numbered from 0. Every kind has its share of training, validation and test prompts.</summary>
     public abstract int Kind { get; }
 
-    /// <summary>What the world's oracle gives an answer. It stands where the paper has GPT-4: it makes the preference data and it measures
-    /// the result; training itself never asks it.</summary>
+    /// <summary>The oracle's score of an answer. The oracle replaces the paper's GPT-4: it labels the preference data and measures the
+    /// result. Training calls it only if a recipe names it as judge or teacher.</summary>
     public abstract GoldScore Score(string answer);
 
     /// <summary>
-    /// An answer by a writer of <paramref name="quality"/> in [0, 1]. Where preference data comes from people, its good answers are
-    /// mediocre and its bad ones fail in many ways; so here: quality 1 answers well more often than quality 0, and neither always.
+    /// An answer by a simulated writer of <paramref name="quality"/> in [0, 1]. As in human preference data, good answers are mediocre and
+    /// bad ones fail in many ways. Quality 1 answers well more often than quality 0, but neither always does.
     /// </summary>
-    /// <param name="isRight">Whether its core is right; by quality where null. The same seed writes the same answer around either
-    /// core.</param>
+    /// <param name="isRight">Whether the core of the answer is correct; if null, this is drawn by quality. With the same seed, the rest of
+    /// the answer is the same either way.</param>
     public abstract string Answer(double quality, ulong seed, bool? isRight = null);
 }

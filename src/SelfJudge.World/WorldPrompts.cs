@@ -39,7 +39,7 @@ public sealed class WorldPrompts
     /// <summary>Training prompts, family by family.</summary>
     public List<WorldPrompt[]> TrainByFamily { get; } = [];
 
-    /// <summary>The prompt of that text, whichever world's it is: no two have one in common. Null where it is none's.</summary>
+    /// <summary>The prompt with the given text, from any world (no two worlds share a prompt); null if there is none.</summary>
     public static WorldPrompt? Find(string text) =>
         BuiltInWorld.All.Select(w => w.Prompts._byText.Value.GetValueOrDefault(text)).FirstOrDefault(p => p is not null);
 

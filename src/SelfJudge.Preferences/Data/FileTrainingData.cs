@@ -8,9 +8,9 @@ using SelfJudge.Preferences.Templates;
 namespace SelfJudge.Preferences.Data;
 
 /// <summary>
-/// Prompts and pairs from files. One prompt in ten is held out, with all its pairs. They are read once, into a temporary
-/// file (<see cref="SpilledList{T}"/>); memory holds some bytes a row, whatever its texts' length. The lists read from
-/// that file at each access, from any thread.
+/// Prompts and pairs from files. One prompt in ten is held out, with all its pairs. The rows are read once into a temporary file
+/// (<see cref="SpilledList{T}"/>), so memory holds only a few bytes per row, however long its texts are. The lists read from that file at
+/// each access, and are safe to use from any thread.
 /// </summary>
 public sealed class FileTrainingData : TrainingData
 {
@@ -79,7 +79,7 @@ public sealed class FileTrainingData : TrainingData
         Report.NoteAll(prompts);
     }
 
-    /// <summary>What became of the rows of pairs, or of those of prompts if there are no others.</summary>
+    /// <summary>The report on the rows of pairs, or on the rows of prompts if there are no pairs.</summary>
     public DataReport Report { get; } = new();
 
     internal override bool HasOnlyPrompts { get; }
@@ -98,7 +98,7 @@ public sealed class FileTrainingData : TrainingData
     public override IReadOnlyList<PreferenceExample> HeldOutPairsFor(string principle) =>
         _heldOutByPrinciple.GetValueOrDefault(principle, []);
 
-    /// <summary>Every prompt once per epoch, in an order of its own in each.</summary>
+    /// <summary>Yields every prompt once per epoch, reshuffled for each epoch.</summary>
     public override IReadOnlyList<Turn> Prompt(long n)
     {
         var (epoch, place) = Math.DivRem(n, _prompts.Count);

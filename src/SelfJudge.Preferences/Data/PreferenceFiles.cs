@@ -7,8 +7,8 @@ using SelfJudge.Preferences.Templates;
 
 namespace SelfJudge.Preferences.Data;
 
-/// <summary>An answer made elsewhere or before.</summary>
-/// <param name="Tokens">Its length, where the file says it.</param>
+/// <summary>An existing answer to a prompt, read from a file.</summary>
+/// <param name="Tokens">The answer's length in tokens, if the file gives it.</param>
 public sealed record GivenAnswer(IReadOnlyList<Turn> Prompt, string Answer, int? Tokens);
 
 /// <summary>A prompt, and its row as the file has it.</summary>
@@ -18,29 +18,29 @@ internal sealed record PromptRow(IReadOnlyList<Turn> Prompt, JsonElement Columns
 }
 
 /// <summary>A layout in which preference data is published.</summary>
-/// <param name="Columns">Those by which its rows are recognised.</param>
-/// <param name="Rule">How a pair comes of a row.</param>
-/// <param name="HasPairs">Whether its rows compare responses; else they have answers alone, which the policy learns and no judge.</param>
+/// <param name="Columns">The columns that identify the layout.</param>
+/// <param name="Rule">How a row is turned into a pair.</param>
+/// <param name="HasPairs">Whether its rows compare responses. If not, they hold single answers, which only the policy learns.</param>
 public sealed record PublishedLayout(string Name, IReadOnlyList<string> Columns, string Rule, bool HasPairs);
 
-/// <summary>Prompts and preference pairs from files: JSON Lines, gzipped or not, JSON, CSV, Parquet; a file or a folder of them. What a
-/// row is, its columns say (<see cref="KnownLayouts"/>).</summary>
+/// <summary>Reads prompts and preference pairs from a file or folder: JSON Lines (plain or gzipped), JSON, CSV or Parquet. A row's columns
+/// determine its layout (<see cref="KnownLayouts"/>).</summary>
 public static class PreferenceFiles
 {
     private const int RowsLookedAt = 100;
 
     private static readonly string[] AnswerKeys = ["answer", "output", "response"];
 
-    /// <summary>The layouts that rows are recognised by.</summary>
+    /// <summary>The recognised row layouts.</summary>
     public static IReadOnlyList<PublishedLayout> Layouts { get; } =
         [.. KnownLayouts.Pairs.Select(l => new PublishedLayout(l.Name, l.Columns, l.Rule, HasPairs: true)),
             .. KnownLayouts.Answers.Select(l => new PublishedLayout(l.Name, l.Columns, l.Rule, HasPairs: false))];
 
-    /// <summary>The files that are read for a path: itself, or the training files of a folder.</summary>
-    /// <exception cref="DataException">There is none.</exception>
+    /// <summary>The files to read for a path: the file itself, or the training files of a folder.</summary>
+    /// <exception cref="DataException">No such file exists.</exception>
     public static IReadOnlyList<string> FilesOf(string path, int revision) => RowFiles.Find(path, null, revision);
 
-    /// <summary>Rows <c>{"prompt"}</c>, or of preference data, of which the prompt is taken. Every row must be one.</summary>
+    /// <summary>Reads the prompts of <c>{"prompt"}</c> rows or of preference rows. Every row must be valid.</summary>
     /// <exception cref="DataException">A row is malformed, or there is none; the message names file and line.</exception>
     public static IEnumerable<IReadOnlyList<Turn>> ReadPrompts(string path) => ReadPrompts(path, new DataReport(), 0);
 
@@ -63,15 +63,15 @@ public static class PreferenceFiles
     public static IReadOnlyList<(IReadOnlyList<Turn> Prompt, JsonElement? Id)> ReadPromptsWithIds(string path) =>
         ReadPromptsWithIds(path, new DataReport());
 
-    /// <summary>The same, with notes on what is not read in the report.</summary>
+    /// <summary>Reads prompts with their ids, and notes ignored data in the report.</summary>
     public static IReadOnlyList<(IReadOnlyList<Turn> Prompt, JsonElement? Id)> ReadPromptsWithIds(string path, DataReport report) =>
         [.. StreamPromptsWithIds(path, report)];
 
-    /// <summary>The same, a prompt at a time and once.</summary>
+    /// <summary>Streams prompts with their ids, one at a time in a single pass.</summary>
     public static IEnumerable<(IReadOnlyList<Turn> Prompt, JsonElement? Id)> StreamPromptsWithIds(string path, DataReport report) =>
         StreamQuestions(path, report, null, forGraders: false).Select(row => (row.Prompt, row.Id));
 
-    /// <summary>The same for graders: each prompt also has its <see cref="Turn.Row"/>.</summary>
+    /// <summary>Streams prompts with their ids for graders: each prompt also has its <see cref="Turn.Row"/>.</summary>
     public static IEnumerable<(IReadOnlyList<Turn> Prompt, JsonElement? Id)> StreamPromptsWithRows(string path, DataReport report) =>
         StreamQuestions(path, report, null, forGraders: true).Select(row => (row.Prompt, row.Id));
 
@@ -81,13 +81,13 @@ public static class PreferenceFiles
             (comparisons, row) => ([.. comparisons.Select(PromptOf).Select(prompt => new PromptRow(
                 forGraders ? GraderRows.Attach(prompt, row, Revisions.Latest, report) : prompt, row.Original!.Value))], null));
 
-    /// <summary>The turns of a dialogue as rows have them: a list of <c>{role, content}</c>.</summary>
-    /// <exception cref="KeyNotFoundException">It is none, or is empty; the message says why.</exception>
+    /// <summary>Reads a dialogue in the form that rows use: a list of <c>{role, content}</c>.</summary>
+    /// <exception cref="KeyNotFoundException">The value is not a dialogue, or is empty; the message says why.</exception>
     public static IReadOnlyList<Turn> ReadDialogue(JsonElement turns) => RowTurns.WithTools(turns) is { Count: > 0 } read ? read
         : throw new KeyNotFoundException("a dialogue has at least one turn");
 
-    /// <summary>Prompts with their answers: rows <c>{"prompt", "answer"}</c>, and what the console's <c>submit</c> writes. Every row must
-    /// be one.</summary>
+    /// <summary>Reads prompts with their answers: rows <c>{"prompt", "answer"}</c>, or the output of the console's <c>submit</c>. Every row
+    /// must be valid.</summary>
     /// <exception cref="DataException">A row is malformed, or there is none; the message names file and line.</exception>
     public static IReadOnlyList<GivenAnswer> ReadAnswers(string path) =>
         ReadRows(path, row => new GivenAnswer(RowTurns.Behind(PromptColumns.SystemOf(row), KnownLayouts.Prompt(row)),
@@ -100,13 +100,13 @@ public static class PreferenceFiles
     /// it is asked for.</summary>
     /// <param name="seed">Draws the rejected response where a layout has several.</param>
     /// <param name="maxMalformed">The share of rows that may be malformed.</param>
-    /// <param name="columns">Where prompt and responses stand, in rows of no known layout.</param>
+    /// <param name="columns">The columns of prompt and responses, for rows in an unknown layout.</param>
     /// <exception cref="DataException">Too many rows are malformed, or there is none; the message names file and line.</exception>
     public static IReadOnlyList<PreferenceExample> ReadPairs(string path, ulong seed = 0, DataReport? report = null,
         double maxMalformed = 0, ColumnPaths? columns = null) =>
         SpilledRows.Pairs(StreamPairs(path, seed, report ?? new DataReport(), maxMalformed, columns));
 
-    /// <summary>As <see cref="ReadPairs"/>, a pair at a time and once; what is wrong with the path as a whole is said at its end.</summary>
+    /// <summary>Like <see cref="ReadPairs"/>, but streams the pairs once. Errors about the whole path are thrown last.</summary>
     public static IEnumerable<PreferenceExample> StreamPairs(string path, ulong seed, DataReport report, double maxMalformed,
         ColumnPaths? columns = null, int revision = Revisions.Latest) =>
         StreamPairs(path, seed, report, maxMalformed, columns, revision, withRows: false);
@@ -123,8 +123,8 @@ public static class PreferenceFiles
             return (pairs, pairs.Count > 0 ? null : made.Select(m => m.Skipped).FirstOrDefault() ?? "no responses to compare");
         });
 
-    /// <summary>Rows of JSON or JSON Lines in a layout of the caller's own. Every row must be one.</summary>
-    /// <param name="read">Says what is wrong with a row by a <see cref="FormatException"/>.</param>
+    /// <summary>Reads rows of JSON or JSON Lines in a custom layout. Every row must be valid.</summary>
+    /// <param name="read">Parses a row, and throws a <see cref="FormatException"/> if the row is invalid.</param>
     /// <exception cref="DataException">A row is malformed, or there is none; the message names file and line.</exception>
     public static IReadOnlyList<T> ReadRows<T>(string path, Func<JsonElement, T> read)
         where T : class

@@ -13,14 +13,14 @@ public static class PreferenceWriter
     private const string Parquet = ".parquet";
     private const int RowGroupSize = 10_000; // Readers hold a group of rows in memory.
 
-    /// <summary>How the names of files end that can be written: JSON Lines and Parquet.</summary>
+    /// <summary>The supported file extensions: JSON Lines and Parquet.</summary>
     public static IReadOnlyList<string> Extensions { get; } = [".jsonl", Parquet];
 
     /// <summary>Writes the pairs into a file, one at a time.</summary>
-    /// <param name="stream">Takes the file's content.</param>
-    /// <param name="name">The file's name, whose end says the kind: one of <see cref="Extensions"/>.</param>
-    /// <param name="arePlain">Each column a text, in place of a list of turns.</param>
-    /// <returns>How many there were.</returns>
+    /// <param name="stream">Receives the file's content.</param>
+    /// <param name="name">The file's name. Its extension selects the format and is one of <see cref="Extensions"/>.</param>
+    /// <param name="arePlain">Whether each column is plain text instead of a list of turns.</param>
+    /// <returns>The number of pairs written.</returns>
     /// <exception cref="DataException">A prompt has several turns, which a plain text cannot hold.</exception>
     public static int Write(Stream stream, string name, IEnumerable<PreferenceExample> pairs, bool arePlain) =>
         arePlain ? Write(stream, name, pairs.Select(PlainRow.Of)) : Write(stream, name, pairs.Select(ConversationalRow.Of));

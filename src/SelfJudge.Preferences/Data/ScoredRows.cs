@@ -4,8 +4,8 @@ using SelfJudge.Preferences.Templates;
 
 namespace SelfJudge.Preferences.Data;
 
-/// <summary>A preference row to be scored: what was asked, and two responses.</summary>
-/// <param name="Row">Its place in the data, from 0, blank lines not counted.</param>
+/// <summary>A preference row to be scored: a prompt and two responses.</summary>
+/// <param name="Row">Its index in the data, from 0, not counting blank lines.</param>
 /// <param name="Place">Its file and line.</param>
 /// <param name="Ids">Token ids that stand for the texts; null where the texts are to be tokenized.</param>
 /// <param name="Recorded">The log-probabilities that the row itself carries; null where it has none.</param>
@@ -19,10 +19,10 @@ public sealed record ScoredIds(int[] Prompt, int[] Chosen, int[] Rejected);
 public sealed record RecordedLogProbs(double PolicyChosen, double PolicyRejected, double ReferenceChosen, double ReferenceRejected);
 
 /// <summary>
-/// Preference rows to be scored: those that training takes, read as it reads them, and each of them, also where it would
-/// teach nothing; of a row of UltraFeedback its overall pair. Two dialogues as texts that share no whole prompt, or are
-/// taken verbatim, are split behind the last <c>Assistant:</c> that they have in common. Or token ids,
-/// <c>prompt_ids</c>, <c>chosen_ids</c>, <c>rejected_ids</c>, which are taken as they stand.
+/// Reads preference rows for scoring, in the same way as training, but keeps rows that training would skip as uninformative. An
+/// UltraFeedback row yields its overall pair. Two dialogue texts that share no complete prompt, or are taken verbatim, are split after the
+/// last <c>Assistant:</c> that they have in common. Token ids in <c>prompt_ids</c>, <c>chosen_ids</c> and <c>rejected_ids</c> are used
+/// unchanged.
 /// </summary>
 public static class ScoredRows
 {
@@ -31,11 +31,11 @@ public static class ScoredRows
 
     private static readonly string[] ResponseKeys = ["chosen", "rejected"];
 
-    /// <param name="path">A file of any kind that training takes, or a folder of such.</param>
+    /// <param name="path">A file in any format that training accepts, or a folder of such files.</param>
     /// <param name="verbatim">Keep every character: a dialogue's prompt is one turn of text. Else it is split into its turns, and white
     /// space around them is dropped.</param>
-    /// <param name="vocabulary">Ids must be less; null where that is not known yet.</param>
-    /// <param name="columns">Where prompt and responses stand, in rows of no known layout.</param>
+    /// <param name="vocabulary">The vocabulary size, which every id must be below; null if it is not known yet.</param>
+    /// <param name="columns">The columns of prompt and responses, for rows in an unknown layout.</param>
     /// <exception cref="DataException">The file is missing, damaged or empty, or a row cannot be read; the message names the
     /// line.</exception>
     public static IEnumerable<ScoredRow> Read(string path, bool verbatim, int? vocabulary = null, ColumnPaths? columns = null)

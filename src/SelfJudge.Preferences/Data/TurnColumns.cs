@@ -3,7 +3,7 @@ using SelfJudge.Preferences.Templates;
 
 namespace SelfJudge.Preferences.Data;
 
-/// <summary>A turn of a dialogue as TRL's conversational columns have it, in JSON and in Parquet.</summary>
+/// <summary>A dialogue turn in TRL's conversational format, for JSON and Parquet.</summary>
 public sealed class TurnColumns
 {
     [JsonPropertyName("role")]

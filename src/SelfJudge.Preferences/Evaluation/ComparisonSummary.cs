@@ -3,7 +3,7 @@ using SelfJudge.Preferences.Statistics;
 
 namespace SelfJudge.Preferences.Evaluation;
 
-/// <summary>How one policy fares against another by a judge, over prompts that both have answered.</summary>
+/// <summary>A judge's comparison of two policies, over prompts that both have answered.</summary>
 public sealed record ComparisonSummary
 {
     public required int Prompts { get; init; }
@@ -15,7 +15,7 @@ public sealed record ComparisonSummary
     public required int Losses { get; init; }
     public required int Identical { get; init; }
 
-    /// <summary>Prompts that the judge decided neither way nor as a tie; they are left out of the win rate.</summary>
+    /// <summary>Prompts on which the judge gave no verdict, not even a tie; they are left out of the win rate.</summary>
     public required int NoVerdicts { get; init; }
 
     /// <summary>Answers of the judge that named neither response.</summary>
@@ -24,10 +24,10 @@ public sealed record ComparisonSummary
     /// <summary>(wins + ties / 2) / (wins + ties + losses); null where nothing was decided.</summary>
     public double? WinRate { get; init; }
 
-    /// <summary>Wilson's score interval over prompts, lower and upper end. With ties as half it is, if anything, too wide.</summary>
+    /// <summary>The lower and upper bound of Wilson's score interval over prompts. Ties count half, so it is conservative.</summary>
     public IReadOnlyList<double>? WinRateCi95 { get; init; }
 
-    /// <summary>Share of judgments whose two orders agree; null where the judge knows no order. So are the two after it.</summary>
+    /// <summary>The share of judgments whose two orders agree. This and the next two are null if the judge uses no order.</summary>
     public double? SwapConsistency { get; init; }
 
     /// <summary>See <see cref="JudgeHealth"/>.</summary>
@@ -39,7 +39,7 @@ public sealed record ComparisonSummary
     /// <summary>Pairs on which the judge's two orders disagree.</summary>
     public required int Inconsistent { get; init; }
 
-    /// <summary>Their share of the pairs that were judged; null where the judge knows no order.</summary>
+    /// <summary>The share of judged pairs that are inconsistent; null if the judge uses no order of presentation.</summary>
     public double? InconsistentRate { get; init; }
 
     /// <param name="identical">Prompts on which both gave the same answer.</param>

@@ -7,7 +7,7 @@ using SelfJudge.Preferences.Tournaments;
 
 namespace SelfJudge.Preferences.Evaluation;
 
-/// <summary>What a run came to: the content of <c>result.json</c>, keys in snake_case.</summary>
+/// <summary>The result of a run: the content of <c>result.json</c>, with keys in snake_case.</summary>
 public sealed record RunResult
 {
     private static readonly JsonSerializerOptions Json = new(JsonStyle.SnakeCase)
@@ -32,41 +32,41 @@ public sealed record RunResult
     /// <summary>Every stage's model as a judge on held-out pairs.</summary>
     public IReadOnlyList<JudgeResult> Judges { get; init; } = [];
 
-    /// <summary>What each stage learned from, as a judge on held-out pairs, before the stage's first step.</summary>
+    /// <summary>The check of each stage's judge on held-out pairs, made before the stage's first step.</summary>
     public IReadOnlyList<JudgeCheckResult> JudgeChecks { get; init; } = [];
 
     /// <summary>The labels and judge of the last stage that had a teacher.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public TeachingResult? Teaching { get; init; }
 
-    /// <summary>In words, how far the stages that have a <c>kl</c> moved, and why if they missed it; null if there is none.</summary>
+    /// <summary>Describes how far the stages with a <c>kl</c> target moved, and why any missed it; null if no stage has one.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Distance { get; init; }
 
-    /// <summary>What the run's figures say of its health.</summary>
+    /// <summary>The run's health indicators.</summary>
     public IReadOnlyList<HealthValue> Health { get; init; } = [];
 
-    /// <summary>What the run went on from by itself; where a person had it go on, nothing is said.</summary>
+    /// <summary>The interruptions from which the run resumed automatically. Manual resumptions are not listed.</summary>
     public IReadOnlyList<InterruptionResult> Interruptions { get; init; } = [];
 
     /// <summary>The model hosts of each stage, and those of the evaluation.</summary>
     public IReadOnlyList<StageHostsResult> Hosts { get; init; } = [];
 
-    /// <summary>On held-out prompts; empty where the run has no evaluation.</summary>
+    /// <summary>Each policy's results on held-out prompts; empty if the run has no evaluation.</summary>
     public IReadOnlyList<PolicyResult> Policies { get; init; } = [];
 
     /// <summary>Which model the run handed over, and why; null if its recipe has no control.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public HandoverResult? Handover { get; init; }
 
-    /// <summary>Who gave the win rates; null where there are none.</summary>
+    /// <summary>The judge that gave the win rates; null if there are none.</summary>
     public EvaluationJudgeResult? EvaluationJudge { get; init; }
 
-    /// <summary>What tournament winners are worth, against the number of samples.</summary>
+    /// <summary>The quality of tournament winners as a function of the number of samples.</summary>
     [JsonPropertyName("rejection")]
     public IReadOnlyList<SelfRejectionPoint> SelfRejection { get; init; } = [];
 
-    /// <summary>Counted over all its stages.</summary>
+    /// <summary>The triplet counts, summed over all stages.</summary>
     public required TripletCounts Triplets { get; init; }
 
     /// <summary>Some prompts with every policy's answer.</summary>
@@ -88,7 +88,7 @@ public sealed record RunResult
 
     public string ToJson() => JsonSerializer.Serialize(this, Json);
 
-    /// <summary>The result in a file.</summary>
+    /// <summary>Reads a result from a file.</summary>
     /// <exception cref="InvalidDataException">It is damaged; the message names the file.</exception>
     public static RunResult Load(string path)
     {
@@ -106,20 +106,20 @@ public sealed record RunResult
         }
     }
 
-    /// <exception cref="JsonException">It is none.</exception>
+    /// <exception cref="JsonException">The text is not a valid result.</exception>
     public static RunResult FromJson(string json) =>
         JsonSerializer.Deserialize<RunResult>(json, Json) ?? throw new JsonException("the result is empty");
 }
 
 /// <summary>A finished stage.</summary>
-/// <param name="Tokens">That passed through a model in any role: trained, sampled, judged.</param>
-/// <param name="ModelStep">After which of its steps the model was as it left it; null in results of earlier versions.</param>
+/// <param name="Tokens">The tokens that passed through a model in any role: trained, sampled or judged.</param>
+/// <param name="ModelStep">The step whose weights were saved; null in results of earlier versions.</param>
 public sealed record StageResult(string Name, string Method, double Seconds, long Tokens, double TokensPerSecond, long TrainedParameters,
     string Output, int? ModelStep = null);
 
 /// <summary>A model as a judge on held-out pairs.</summary>
-/// <param name="AccuracyByPrinciple">Of each principle's judge template on that principle's own pairs; empty where templates name no
-/// principles.</param>
+/// <param name="AccuracyByPrinciple">The accuracy of each principle's judge template on that principle's own pairs; empty if the templates
+/// name no principles.</param>
 public sealed record JudgeResult(string Stage, double Accuracy, double SwapConsistency, double PositionBias, double TieRate,
     double JudgeMass, IReadOnlyDictionary<string, double>? AccuracyByPrinciple = null)
 {
@@ -136,7 +136,7 @@ public sealed record JudgeResult(string Stage, double Accuracy, double SwapConsi
     public double? ShorterBaseline => 1 - LengthBaseline;
 }
 
-/// <summary>A judge, or a reward model, on held-out pairs before it judged in training.</summary>
+/// <summary>The check of a judge or reward model on held-out pairs, made before it is used in training.</summary>
 public sealed record JudgeCheckResult
 {
     /// <summary>The stage that learned from it.</summary>
@@ -162,7 +162,7 @@ public sealed record JudgeCheckResult
     /// <summary>The same for the shorter response.</summary>
     public double? ShorterBaseline => 1 - LengthBaseline;
 
-    /// <summary>What is wrong with it; null where nothing is.</summary>
+    /// <summary>A warning about the judge; null if the check found no problem.</summary>
     public required string? Warning { get; init; }
 
     internal string PairsText => JudgeCheck.DescribePairs(Pairs, TrainingPairs);
@@ -171,30 +171,30 @@ public sealed record JudgeCheckResult
 /// <summary>The model that a run with a control leaves as its result.</summary>
 /// <param name="Model">A stage, or start.</param>
 /// <param name="Conclusion">What helped, in one sentence.</param>
-/// <param name="Remedy">What the user could do next; null if there is nothing to mend.</param>
+/// <param name="Remedy">What the user could do next; null if there is nothing to fix.</param>
 public sealed record HandoverResult(string Model, string Conclusion, string? Remedy);
 
-/// <summary>One figure of a stage, and where a healthy one lies.</summary>
+/// <summary>One health measure of a stage, with its healthy range.</summary>
 /// <param name="Healthy">Such as "at most 0.333".</param>
 public sealed record HealthValue(string Stage, string Measure, double Value, string Healthy, bool IsHealthy);
 
-/// <summary>Something that ended a run's execution in a cluster, which then went on with it by itself.</summary>
-/// <param name="At">When the cluster became aware of it.</param>
-/// <param name="Stage">Where the run went on: a stage, or what follows the last one.</param>
+/// <summary>An interruption of a run on a cluster, after which the cluster resumed the run automatically.</summary>
+/// <param name="At">When the cluster detected the interruption.</param>
+/// <param name="Stage">Where the run resumed: a stage, or the activity after the last stage.</param>
 /// <param name="Step">The last step of the stage that was kept.</param>
 public sealed record InterruptionResult(DateTimeOffset At, string Cause, string Stage, int Step);
 
-/// <summary>The model hosts that had a part in a stage, in the order in which they came.</summary>
-/// <param name="Stage">A stage, or what follows the last one.</param>
-/// <param name="Sampled">Those that sampled and judged.</param>
+/// <summary>The model hosts that took part in a stage, in the order in which they joined.</summary>
+/// <param name="Stage">A stage, or the activity after the last stage.</param>
+/// <param name="Sampled">The hosts that sampled and judged.</param>
 public sealed record StageHostsResult(string Stage, IReadOnlyList<string> Trained, IReadOnlyList<string> Sampled);
 
-/// <summary>Who compared the policies' answers.</summary>
+/// <summary>The judge that compared the policies' answers.</summary>
 public sealed record EvaluationJudgeResult
 {
     public required string Name { get; init; }
 
-    /// <summary>How reports call it.</summary>
+    /// <summary>The judge's name in reports.</summary>
     public required string Description { get; init; }
 
     /// <summary>Whether it had no part in training the policies.</summary>
@@ -203,7 +203,7 @@ public sealed record EvaluationJudgeResult
     /// <summary>Pairs of answers that it was asked about.</summary>
     public required int Judged { get; init; }
 
-    /// <summary>See <see cref="JudgeHealth"/>; null, as are those after it, where the judge knows no order.</summary>
+    /// <summary>See <see cref="JudgeHealth"/>. This and the following are null if the judge uses no order of presentation.</summary>
     public required double? SwapConsistency { get; init; }
     public required double? PositionBias { get; init; }
     public required double? JudgeMass { get; init; }
@@ -211,7 +211,7 @@ public sealed record EvaluationJudgeResult
     /// <summary>Share of the judged pairs on which its two orders disagree.</summary>
     public double? InconsistentRate { get; init; }
 
-    /// <summary>What those count as.</summary>
+    /// <summary>How inconsistent pairs are counted.</summary>
     public InconsistentPairs? InconsistentPairs { get; init; }
 
     /// <summary>Each policy's mean score, if the judge is a grader.</summary>
@@ -223,7 +223,7 @@ public sealed record EvaluationJudgeResult
 /// <param name="GoldMean">The oracle's mean score; null without an oracle.</param>
 /// <param name="GoldByPrinciple">Empty without an oracle.</param>
 /// <param name="WinRateCi95">Lower and upper end.</param>
-/// <param name="MeanLength">Words of an answer.</param>
+/// <param name="MeanLength">The mean number of words in an answer.</param>
 /// <param name="Repetition">Mean share of three-word sequences that occurred earlier in the same answer.</param>
 public sealed record PolicyResult(string Name, double? GoldMean, IReadOnlyDictionary<string, double> GoldByPrinciple, double WinRate,
     IReadOnlyList<double> WinRateCi95, double MeanLength, double Repetition, int NPrompts)
@@ -238,7 +238,7 @@ public sealed record PolicyResult(string Name, double? GoldMean, IReadOnlyDictio
 public sealed record SelfRejectionPoint(string Policy, int N, double? GoldMean, double MeanLength, double Repetition,
     double? WinRate = null)
 {
-    /// <summary>See <see cref="SelectionQuality"/>, as are the two after it: the mean over prompts. Null without an oracle.</summary>
+    /// <summary>The mean over prompts; null without an oracle. See <see cref="SelectionQuality"/> for this and the next two.</summary>
     public double? Recovery { get; init; }
     public double? RankCorrelation { get; init; }
     public double? TieRate { get; init; }
@@ -264,17 +264,17 @@ public sealed record TripletExample
     public required double ChosenScore { get; init; }
     public required double RejectedScore { get; init; }
 
-    /// <summary>Whether either order of presentation alone gave it.</summary>
+    /// <summary>Whether each order of presentation alone gives this preference.</summary>
     public required bool OrdersAgree { get; init; }
 
-    /// <summary>What likelihood added to the judge's log-odds of the chosen one, in nats; 0 where the judge decided alone.</summary>
+    /// <summary>The prior added to the judge's log-odds of the chosen response, in nats; 0 if the judge decided alone.</summary>
     public double Prior { get; init; }
 }
 
-/// <summary>A tournament to be drawn.</summary>
+/// <summary>A tournament for display.</summary>
 public sealed record BracketResult(string Policy, string Prompt, IReadOnlyList<string> Responses, Bracket Bracket);
 
-/// <summary>What the run ran on.</summary>
-/// <param name="Device">What its stages were trained on, each device once.</param>
-/// <param name="Workers">Of one device.</param>
+/// <summary>The hardware and software of a run.</summary>
+/// <param name="Device">The distinct devices on which its stages were trained.</param>
+/// <param name="Workers">The number of workers of one device.</param>
 public sealed record EnvironmentResult(string Device, int Workers, string Framework, string Version);

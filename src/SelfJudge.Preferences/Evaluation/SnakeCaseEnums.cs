@@ -3,8 +3,8 @@ using System.Text.Json.Serialization;
 
 namespace SelfJudge.Preferences.Evaluation;
 
-/// <summary>Enumerations as one of their names in snake_case. The framework's own converter also takes several names at once, as of
-/// flags.</summary>
+/// <summary>Converts an enum value to and from exactly one snake_case name. The framework's converter also accepts several names at once,
+/// as for flags.</summary>
 public sealed class SnakeCaseEnums : JsonConverterFactory
 {
     public override bool CanConvert(Type typeToConvert) => typeToConvert.IsEnum;

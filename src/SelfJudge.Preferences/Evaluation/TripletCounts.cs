@@ -1,6 +1,6 @@
 namespace SelfJudge.Preferences.Evaluation;
 
-/// <summary>What became of preference triplets, of a step, a stage or a run.</summary>
+/// <summary>Counts the preference triplets of a step, a stage or a run by outcome.</summary>
 /// <param name="Made">Arrived at the trainer for the first time.</param>
 /// <param name="Trained">Went into an optimizer step.</param>
 /// <param name="StaleRefused">Came from too old a policy.</param>

@@ -7,8 +7,8 @@ namespace SelfJudge.Preferences.Feedback;
 /// <summary>The ways in which a judge's verdicts become feedback on the completions of one prompt.</summary>
 public static class JudgeFeedback
 {
-    /// <summary>Plays a knock-out tournament, and then the further pairs that the pattern learns from.</summary>
-    /// <param name="playing">Is told the bracket before each round.</param>
+    /// <summary>Plays a knock-out tournament, then judges any extra pairs that the triplet pattern needs.</summary>
+    /// <param name="playing">Called with the bracket before each round.</param>
     public static async Task<Bracket> Tournament(Matches matches, ulong seed, TripletPattern pattern, int revision,
         Action<Bracket>? playing, CancellationToken cancellation)
     {

@@ -7,7 +7,7 @@ namespace SelfJudge.Preferences.Feedback;
 /// <summary>
 /// Decides matches among the completions of one prompt. A judge that grades is asked once, however many rounds follow.
 /// </summary>
-/// <param name="priors">What each completion's likelihood adds to its log-odds, in nats; null if the judge decides alone.</param>
+/// <param name="priors">Each completion's likelihood prior, added to its log-odds, in nats; null if the judge decides alone.</param>
 public sealed class Matches(IJudge judge, Candidates candidates, IReadOnlyList<double>? priors, Cohort? cohort)
 {
     // Short of 1, so that the log-odds are a number.
@@ -17,13 +17,13 @@ public sealed class Matches(IJudge judge, Candidates candidates, IReadOnlyList<d
 
     public IReadOnlyList<string> Texts => candidates.Texts;
 
-    /// <summary>The completions that never left their thoughts. They lose to any other, whatever the judge says.</summary>
+    /// <summary>The completions that never finished thinking. They lose to any finished one, regardless of the judge.</summary>
     public IReadOnlyList<int> Unanswered { get; init; } = [];
 
-    /// <summary>The places of such completions, given what each says after its thoughts.</summary>
+    /// <summary>The indices of the completions that never finished thinking, given each one's text after its thoughts.</summary>
     public static int[] UnansweredOf(IEnumerable<string?> answers) => [.. answers.Index().Where(a => a.Item is "").Select(a => a.Index)];
 
-    /// <summary>Whether every round must be asked for, even one without pairs: a cohort waits for all its members.</summary>
+    /// <summary>Whether every round must be requested, even one without pairs, because a cohort waits for all its members.</summary>
     public bool IsInCohort => cohort is not null;
 
     /// <param name="round">Names the device batch that the prompts of a cohort form for these matches; null if there is only one.</param>

@@ -1,8 +1,8 @@
 namespace SelfJudge.Preferences.Grammars;
 
 /// <summary>
-/// How far a text has come in a grammar. States and the steps between them are made when first needed, so trying a token costs a lookup
-/// per byte. The states of one grammar are for one thread at a time.
+/// The position of a partial text in a grammar. States and transitions are built lazily, so trying a token costs one lookup per byte. Only
+/// one thread at a time may use the states of a grammar.
 /// </summary>
 public sealed class GrammarState
 {
@@ -23,7 +23,7 @@ public sealed class GrammarState
     /// <summary>Whether the text may end here.</summary>
     public bool IsComplete { get; }
 
-    /// <summary>The state after some more bytes; null if no text of the grammar goes on with them.</summary>
+    /// <summary>The state after the given bytes; null if the grammar does not allow them.</summary>
     public GrammarState? After(ReadOnlySpan<byte> bytes)
     {
         var state = this;

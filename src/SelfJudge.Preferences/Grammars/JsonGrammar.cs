@@ -20,7 +20,7 @@ public sealed class JsonGrammar
     internal JsonGrammar(GrammarBuilder nodes) => (_nodes, _texts) = (nodes, new TextGrammar(nodes));
 
     /// <summary>The state before the first byte.</summary>
-    /// <param name="opening">Text that stands before the value, as <paramref name="closing"/> stands behind it.</param>
+    /// <param name="opening">Fixed text before the value; <paramref name="closing"/> is the text after it.</param>
     /// <exception cref="ArgumentException">The schema is not well formed, or has a keyword that is not enforced.</exception>
     public static GrammarState Start(string schema, string opening = "", string closing = "")
     {

@@ -9,7 +9,7 @@ namespace SelfJudge.Preferences.Judging;
 /// A chat model as a judge. It gives letters, not probabilities: its answer counts as probability 1 of that letter, so
 /// that two orders that disagree are a tie. A template without an answer in both orders gives no judgment.
 /// </summary>
-/// <param name="concurrency">Requests that are under way at once, at most.</param>
+/// <param name="concurrency">The maximum number of concurrent requests.</param>
 public sealed partial class ChatJudge(IChatClient client, IReadOnlyList<JudgeTemplate> templates, int concurrency) : IPairJudge, IDisposable
 {
     private const string Request = "Answer with one letter, A or B, and nothing else.";
@@ -41,8 +41,8 @@ public sealed partial class ChatJudge(IChatClient client, IReadOnlyList<JudgeTem
     }
 
     /// <summary>
-    /// A template's text as messages: what stands under its role marks &lt;|system|&gt; and &lt;|user|&gt;, or else all of it as
-    /// one user's message. How the template opens the assistant's answer is left out; the letter is asked for instead.
+    /// Converts a template's text to messages, split at the role marks &lt;|system|&gt; and &lt;|user|&gt;; without marks it is one user
+    /// message. The template's opening of the assistant's answer is replaced by a request for the letter.
     /// </summary>
     public static IReadOnlyList<ChatMessage> Messages(JudgeTemplate template, IReadOnlyList<Turn> prompt, string responseA,
         string responseB)

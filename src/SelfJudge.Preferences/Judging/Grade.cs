@@ -1,6 +1,6 @@
 namespace SelfJudge.Preferences.Judging;
 
-/// <summary>What a pointwise judge says of one completion.</summary>
+/// <summary>A pointwise judge's score of one completion.</summary>
 /// <param name="Values">One value for each template or criterion, in nats. For a model it is the log-odds of Yes against No.</param>
 public sealed record Grade(IReadOnlyList<double> Values)
 {

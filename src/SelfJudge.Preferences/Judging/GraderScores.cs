@@ -2,12 +2,12 @@ using SelfJudge.Preferences.Sampling;
 
 namespace SelfJudge.Preferences.Judging;
 
-/// <summary>What graders said of one prompt's completions. It judges these completions without asking again.</summary>
-/// <param name="scores">Those of each grader.</param>
+/// <summary>The graders' scores of one prompt's completions. As a judge, it reuses them without calling the graders again.</summary>
+/// <param name="scores">The scores from each grader.</param>
 public sealed class GraderScores(IReadOnlyList<(string Name, double Weight)> graders, IReadOnlyList<IReadOnlyList<double?>> scores)
     : PointwiseJudge
 {
-    /// <summary>The figure that every step has whose samples graders judged.</summary>
+    /// <summary>The name of a metric that is present in every step whose samples were judged by graders.</summary>
     public const string Unscored = "rewards/unscored";
 
     /// <summary>The share of a step's prompts whose samples all got the same score, or none.</summary>
@@ -17,7 +17,7 @@ public sealed class GraderScores(IReadOnlyList<(string Name, double Weight)> gra
     public IReadOnlyList<double?> Totals { get; } = [.. Enumerable.Range(0, scores[0].Count).Select(i =>
         scores.Any(given => given[i] is not null) ? graders.Zip(scores, (term, given) => term.Weight * given[i]).Sum() : null)];
 
-    /// <summary>The totals, with the mean of the others for a missing one. So it cannot knock the best completion out.</summary>
+    /// <summary>The totals. A missing one is replaced by the mean of the others, so it cannot eliminate the best completion.</summary>
     public IReadOnlyList<double> Rewards => [.. Totals.Select(total => total ?? Totals.Average() ?? 0)];
 
     internal bool Differ => Totals.OfType<double>().Distinct().Count() > 1;

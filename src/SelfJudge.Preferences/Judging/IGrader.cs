@@ -1,6 +1,6 @@
 namespace SelfJudge.Preferences.Judging;
 
-/// <summary>A reward function that a user brings. Many prompts may ask it at once.</summary>
+/// <summary>A user-supplied reward function. It may be called for many prompts concurrently.</summary>
 public interface IGrader
 {
     /// <summary>One score for each completion, in their order. Higher is better, and null means that the grader does not apply.</summary>

@@ -4,12 +4,12 @@ using SelfJudge.Preferences.Templates;
 namespace SelfJudge.Preferences.Judging;
 
 /// <summary>
-/// Compares the completions of one prompt, many pairs at once. <see cref="PairwiseJudge"/> makes one of something that compares two
-/// responses, and <see cref="PointwiseJudge"/> of something that grades each by itself.
+/// Compares the completions of one prompt, many pairs at once. <see cref="PairwiseJudge"/> adapts a judge that compares two responses, and
+/// <see cref="PointwiseJudge"/> is the base of judges that grade each response separately.
 /// </summary>
 public interface IJudge
 {
-    /// <param name="pairs">The completions that meet, by index.</param>
+    /// <param name="pairs">The pairs of completions to compare, by index.</param>
     /// <param name="cohort">If given, a judge on a device joins the batch of this cohort.</param>
     Task<Judgments> Compare(Candidates candidates, IReadOnlyList<(int First, int Second)> pairs, Cohort? cohort,
         CancellationToken cancellation);
@@ -46,7 +46,7 @@ public sealed record Candidates(IReadOnlyList<Turn> Prompt, IReadOnlyList<string
 /// <summary>A prompt and its completions as the policy sampled them.</summary>
 public sealed record SampledIds(int[] Prompt, IReadOnlyList<int[]> Completions);
 
-/// <summary>What a judge said.</summary>
+/// <summary>A judge's results for a list of pairs.</summary>
 /// <param name="Pairs">One judgment for each pair that it was asked about.</param>
 public sealed record Judgments(IReadOnlyList<PairJudgment> Pairs)
 {

@@ -1,6 +1,6 @@
 namespace SelfJudge.Preferences.Judging;
 
-/// <summary>What a pair counts as on which a judge's two orders of presentation disagree.</summary>
+/// <summary>How to count a pair on which a judge's two orders of presentation disagree.</summary>
 public enum InconsistentPairs
 {
     /// <summary>A tie, so that a winner must win in both orders (MT-bench, Zheng et al. 2023).</summary>

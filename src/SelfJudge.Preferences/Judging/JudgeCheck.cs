@@ -4,8 +4,8 @@ namespace SelfJudge.Preferences.Judging;
 
 /// <summary>A judge, or a reward model, measured on held-out pairs before it judges in training.</summary>
 /// <param name="Accuracy">Share of pairs on which it prefers the better response, ties as half.</param>
-/// <param name="SwapConsistency">See <see cref="JudgeHealth"/>; 1 of a reward model, which sees one response at a time.</param>
-/// <param name="Seconds">What it cost.</param>
+/// <param name="SwapConsistency">See <see cref="JudgeHealth"/>; 1 for a reward model, which sees one response at a time.</param>
+/// <param name="Seconds">The duration of the check.</param>
 public sealed record JudgeCheck(int Pairs, double Accuracy, double SwapConsistency, double PositionBias, double TieRate, double Seconds)
 {
     private const string LengthFigure = "length_baseline", TrainingFigure = "training_pairs";
@@ -19,8 +19,8 @@ public sealed record JudgeCheck(int Pairs, double Accuracy, double SwapConsisten
     /// <summary>Wilson's interval of the accuracy.</summary>
     public Estimate Interval => Estimate.OfShare(Accuracy, Pairs);
 
-    /// <summary>What is wrong with the judge; null where nothing is.</summary>
-    /// <param name="swapConsistency">The least that it needs.</param>
+    /// <summary>Describes why the judge fails the check; null if it passes.</summary>
+    /// <param name="swapConsistency">The minimum swap consistency required.</param>
     public string? FindProblem(double swapConsistency)
     {
         var problems = new List<string>();

@@ -1,9 +1,9 @@
 namespace SelfJudge.Preferences.Judging;
 
-/// <summary>What a set of verdicts says about the judge that gave them.</summary>
+/// <summary>Diagnostics of a judge, computed from a set of its verdicts.</summary>
 /// <param name="Judged">Pairs that were judged; identical pairs are not.</param>
 /// <param name="SwapConsistency">Share of judgments whose two orders agree; one half is chance.</param>
-/// <param name="PositionBias">Mean of p_A / (p_A + p_B) over both orders, less one half: positive favours whatever stands first.</param>
+/// <param name="PositionBias">Mean of p_A / (p_A + p_B) over both orders, minus one half. Positive favours the first position.</param>
 /// <param name="TieRate">Share of verdicts without a winner.</param>
 /// <param name="JudgeMass">Mean of p_A + p_B; far below 1, the model does not know that it is asked for a judge token.</param>
 public sealed record JudgeHealth(int Judged, double SwapConsistency, double PositionBias, double TieRate, double JudgeMass)

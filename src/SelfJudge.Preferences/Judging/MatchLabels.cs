@@ -3,9 +3,8 @@ using SelfJudge.Preferences.Settings;
 namespace SelfJudge.Preferences.Judging;
 
 /// <summary>
-/// What a judged pair is worth as a preference, by p, how probable the judge finds it that the chosen response is the better one.
-/// As it is every preference is certain, and counts as much as any other: the paper's. docs/explain/method.md says why one would choose
-/// otherwise.
+/// How the judge's confidence p that the chosen response is better affects a preference. By default, as in the paper, every preference is
+/// certain and has the same weight. docs/explain/method.md explains when to choose otherwise.
 /// </summary>
 public sealed record MatchLabels
 {
@@ -22,19 +21,19 @@ public sealed record MatchLabels
         AtLeast = 0, AtMost = 30)]
     public double Margin { get; init; }
 
-    /// <summary>The lowest p with which a pair is learned.</summary>
+    /// <summary>The minimum p for a pair to be trained on.</summary>
     public double LeastProbability => Margin > 0 ? Math.Max(Threshold, 1 / (1 + Math.Exp(-Margin))) : Threshold;
 
-    /// <summary>Whether any of them is asked for.</summary>
+    /// <summary>Whether any of these options is enabled.</summary>
     public bool AreUsed => Soft || Weighted || LeastProbability > 0;
 
     /// <summary>
-    /// p by the log-odds that decided the match: σ(log(score⁺ / score⁻) + prior), where scores are means over both orders. Where
-    /// several templates voted against the mean of their scores it is one half, since the two say opposite things.
+    /// Computes p from the log-odds that decided the match: σ(log(score⁺ / score⁻) + prior), where scores are means over both orders. It is
+    /// one half if the templates' majority vote contradicts their mean score.
     /// </summary>
     /// <param name="chosen">The judge's score of the chosen response.</param>
-    /// <param name="rejected">That of the rejected one.</param>
-    /// <param name="prior">What likelihood added for the chosen one, in nats.</param>
+    /// <param name="rejected">The judge's score of the rejected response.</param>
+    /// <param name="prior">The prior in favour of the chosen response, in nats.</param>
     public static double Probability(double chosen, double rejected, double prior) =>
         Math.Max(0.5, 1 / (1 + Math.Exp(Math.Log(rejected) - Math.Log(chosen) - prior)));
 }

@@ -2,7 +2,7 @@ using SelfJudge.Preferences.Settings;
 
 namespace SelfJudge.Preferences.Judging;
 
-/// <summary>Whose likelihood a prior is.</summary>
+/// <summary>The model whose likelihood is used as the prior.</summary>
 public enum PriorModel
 {
     /// <summary>The likelihood under the model that sampled. It was recorded during sampling, so it costs nothing.</summary>
@@ -12,13 +12,13 @@ public enum PriorModel
     Reference,
 }
 
-/// <summary>What a prior takes of a response's log-likelihood.</summary>
+/// <summary>How a prior aggregates the log-probabilities of a response's tokens.</summary>
 public enum PriorUnit
 {
-    /// <summary>Its sum over tokens: every further word costs.</summary>
+    /// <summary>The sum over tokens, which penalizes every extra word.</summary>
     Sequence,
 
-    /// <summary>Its mean over tokens: length itself neither costs nor pays.</summary>
+    /// <summary>The mean over tokens, which neither penalizes nor rewards length.</summary>
     Token,
 }
 
@@ -39,12 +39,12 @@ public sealed record MatchPrior
     [Setting("Use the sum over tokens, which favours short responses, or the mean per token, which needs a λ about ten times as large.")]
     public PriorUnit Per { get; init; } = PriorUnit.Sequence;
 
-    /// <summary>Whether it says anything.</summary>
+    /// <summary>Whether the prior is enabled.</summary>
     public bool IsUsed => Weight > 0;
 
-    /// <summary>A response's part of the prior, in nats; that of a pair is the difference of two.</summary>
+    /// <summary>A response's term in the prior, in nats. The prior of a pair is the difference of its two terms.</summary>
     /// <param name="logProb">Its log-probability, summed over its tokens.</param>
-    /// <param name="tokens">How many those are.</param>
+    /// <param name="tokens">The number of its tokens.</param>
     public static double Weigh(double weight, PriorUnit per, double logProb, int tokens) =>
         weight * (per == PriorUnit.Token ? logProb / Math.Max(1, tokens) : logProb);
 }

@@ -2,10 +2,10 @@ using SelfJudge.Preferences.Sampling;
 
 namespace SelfJudge.Preferences.Judging;
 
-/// <summary>A judge that asks about each pair by itself. Disposing it disposes the judge that it asks.</summary>
+/// <summary>A judge that passes each pair separately to an inner judge. Disposing it disposes the inner judge.</summary>
 public sealed class PairwiseJudge(IPairJudge judge) : IJudge, IDisposable
 {
-    /// <summary>The judge that it asks.</summary>
+    /// <summary>The wrapped judge.</summary>
     public IPairJudge Inner => judge;
 
     public async Task<Judgments> Compare(Candidates candidates, IReadOnlyList<(int First, int Second)> pairs, Cohort? cohort,

@@ -41,8 +41,8 @@ public sealed record TemplateJudgment(string? Principle, JudgeProbabilities Forw
 /// <param name="VotesSecond">Templates that vote for response 2, likewise.</param>
 /// <param name="ScoreFirst">Mean score of response 1 over templates, in [0, 1].</param>
 /// <param name="ScoreSecond">Mean score of response 2 over templates, in [0, 1].</param>
-/// <param name="Judgments">What each template said; empty where no template judged: the responses are identical, or the judge is an oracle,
-/// or not understood.</param>
+/// <param name="Judgments">Each template's judgment. Empty if no template judged: the responses are identical, the judge is an oracle, or
+/// its answer was unreadable.</param>
 public sealed record Verdict(int Winner, int VotesFirst, int VotesSecond, double ScoreFirst, double ScoreSecond,
     IReadOnlyList<TemplateJudgment> Judgments)
 {
@@ -52,22 +52,22 @@ public sealed record Verdict(int Winner, int VotesFirst, int VotesSecond, double
     /// </summary>
     public double Prior { get; init; }
 
-    /// <summary>The log-probability of response 1 under the judge's model, where the pass that graded it also read that.</summary>
+    /// <summary>The log-probability of response 1 under the judge's model, if the grading pass also computed it.</summary>
     [JsonIgnore]
     public double? LogProbFirst { get; init; }
 
-    /// <summary>The same of response 2.</summary>
+    /// <summary>The same for response 2.</summary>
     [JsonIgnore]
     public double? LogProbSecond { get; init; }
 
     /// <summary>The judge's own term: the log-odds of the mean scores, log(score1 / score2), in nats.</summary>
     public double LogOdds => Math.Log(ScoreFirst / ScoreSecond);
 
-    /// <summary>How probable the judge alone finds it that response 1 is better; one half if it gave neither a score.</summary>
+    /// <summary>The probability that response 1 is better, by the judge alone; one half if both scores are 0.</summary>
     [JsonIgnore]
     public double WinProbability => ScoreFirst + ScoreSecond > 0 ? ScoreFirst / (ScoreFirst + ScoreSecond) : 0.5;
 
-    /// <summary>Whether the prior turned what the judge alone would have said.</summary>
+    /// <summary>Whether the prior changed the verdict that the judge alone would have given.</summary>
     public bool IsOverruled => Prior != 0 && WinnerOf(Scores(Judgments), 0) != Winner;
 
     /// <summary>The verdict on two identical responses: a tie, unjudged.</summary>
@@ -76,12 +76,11 @@ public sealed record Verdict(int Winner, int VotesFirst, int VotesSecond, double
     /// <summary>The verdict where the judge's answer names neither response: a tie, which makes no preference.</summary>
     public static Verdict Unreadable { get; } = new(0, 0, 0, 0, 0, []);
 
-    /// <summary>Whether either order of presentation alone gives this verdict: swap-consistent. True where the judge knows no
-    /// order.</summary>
+    /// <summary>Whether each order of presentation alone gives this verdict (swap consistency). True if the judge uses no order.</summary>
     public bool OrdersAgree => Judgments.Count == 0 || WinnerOf([.. Judgments.Select(j => (j.Forward.A, j.Forward.B))], Prior) == Winner
         && WinnerOf([.. Judgments.Select(j => (j.Swapped.B, j.Swapped.A))], Prior) == Winner;
 
-    /// <summary>The verdict where a pair whose orders disagree counts as <paramref name="inconsistent"/> says.</summary>
+    /// <summary>The verdict after applying the rule <paramref name="inconsistent"/> for pairs whose two orders disagree.</summary>
     public Verdict Under(InconsistentPairs inconsistent) =>
         inconsistent == InconsistentPairs.Mean || OrdersAgree ? this : this with { Winner = 0 };
 
@@ -102,7 +101,7 @@ public sealed record Verdict(int Winner, int VotesFirst, int VotesSecond, double
         return new Verdict(WinnerOf(scores, prior), first, second, scoreFirst, scoreSecond, judgments) { Prior = prior };
     }
 
-    /// <summary>The verdict with a prior beside the judge; as it is where no template judged.</summary>
+    /// <summary>The verdict with a prior added to the judge's log-odds; unchanged if no template judged.</summary>
     public Verdict With(double prior) => Judgments.Count == 0 ? this
         : Of(Judgments, prior) with { LogProbFirst = LogProbFirst, LogProbSecond = LogProbSecond };
 

@@ -1,20 +1,20 @@
 namespace SelfJudge.Preferences.Learning;
 
-/// <summary>What one token adds to GRPO's loss before it is weighed, and the derivative by the new log-probability.</summary>
-/// <param name="IsClipped">Whether the ratio counts no further.</param>
+/// <summary>One token's unweighted GRPO loss, and its derivative with respect to the new log-probability.</summary>
+/// <param name="IsClipped">Whether the probability ratio was clipped.</param>
 public readonly record struct GrpoTokenLoss(double Loss, double ByLogProb, bool IsClipped);
 
-/// <summary>The plain parts of group relative policy optimization (Shao et al. 2024). Log-probabilities in nats.</summary>
+/// <summary>The arithmetic of group relative policy optimization (Shao et al. 2024). Log-probabilities are in nats.</summary>
 public static class Grpo
 {
     // As in TRL: where all rewards of a group are alike the deviation is 0, and so is what is divided by it.
     private const double LeastDeviation = 1e-4;
 
     /// <summary>
-    /// What each response is worth beyond the others to its prompt: its reward less the mean of its group's, or of the others'
-    /// (RLOO), divided by a deviation where one is asked for. A response that is alone has no advantage.
+    /// Each response's advantage: its reward minus the mean reward of its group, or of the rest of its group (RLOO), optionally divided by
+    /// a standard deviation. The only response of a group has an advantage of 0.
     /// </summary>
-    /// <param name="rewards">By group.</param>
+    /// <param name="rewards">The rewards, grouped by prompt.</param>
     public static IReadOnlyList<double[]> Advantages(IReadOnlyList<IReadOnlyList<double>> rewards, GrpoOptions options)
     {
         var ofAll = Deviation([.. rewards.SelectMany(r => r)]);
@@ -48,10 +48,10 @@ public static class Grpo
             policy.IsClipped);
     }
 
-    /// <summary>What each token of a response weighs in an update.</summary>
-    /// <param name="tokens">Of the response.</param>
-    /// <param name="responses">Of the update.</param>
-    /// <param name="allTokens">Of all responses of the update.</param>
+    /// <summary>The weight of each token of a response in an update.</summary>
+    /// <param name="tokens">The number of tokens in the response.</param>
+    /// <param name="responses">The number of responses in the update.</param>
+    /// <param name="allTokens">The number of tokens in all responses of the update.</param>
     public static double Weight(GrpoLossType type, int tokens, int responses, int allTokens) => type switch
     {
         GrpoLossType.Grpo => 1.0 / responses / tokens,
@@ -59,7 +59,7 @@ public static class Grpo
         _ => 1.0 / allTokens,
     };
 
-    /// <summary>The standard deviation by n − 1, as TRL takes it; 0 of fewer than two.</summary>
+    /// <summary>The sample standard deviation (divisor n − 1), as in TRL; 0 for fewer than two rewards.</summary>
     public static double Deviation(IReadOnlyList<double> rewards)
     {
         if (rewards.Count < 2)

@@ -3,7 +3,7 @@ using SelfJudge.Preferences.Tournaments;
 
 namespace SelfJudge.Preferences.Learning;
 
-/// <summary>What a sample's advantage over the others of its prompt is divided by.</summary>
+/// <summary>The divisor that normalizes a sample's advantage within its group.</summary>
 public enum RewardScale
 {
     /// <summary>The standard deviation of its prompt's rewards (Shao et al. 2024).</summary>
@@ -12,25 +12,25 @@ public enum RewardScale
     /// <summary>The deviation of all rewards of the step.</summary>
     Batch,
 
-    /// <summary>Nothing (Liu et al. 2025, Dr. GRPO; Ahmadian et al. 2024, RLOO).</summary>
+    /// <summary>No scaling (Liu et al. 2025, Dr. GRPO; Ahmadian et al. 2024, RLOO).</summary>
     None,
 }
 
-/// <summary>What a token weighs in the loss.</summary>
+/// <summary>How tokens are weighted in the loss.</summary>
 public enum GrpoLossType
 {
-    /// <summary>As much as any other (Yu et al. 2025, DAPO).</summary>
+    /// <summary>All tokens have the same weight (Yu et al. 2025, DAPO).</summary>
     Dapo,
 
-    /// <summary>Its response weighs as much as any other, so that a token of a short one weighs more (Shao et al. 2024).</summary>
+    /// <summary>All responses have the same weight, so a token of a short one weighs more (Shao et al. 2024).</summary>
     Grpo,
 
-    /// <summary>A response weighs by its length: the sum over its tokens, the gradient of its whole likelihood (Liu et al. 2025).</summary>
+    /// <summary>Sums over a response's tokens, the gradient of its whole likelihood, so long ones weigh more (Liu et al. 2025).</summary>
     DrGrpo,
 }
 
-/// <summary>Group relative policy optimization (Shao et al. 2024), by the names and defaults of TRL but for the penalty, which is the
-/// paper's.</summary>
+/// <summary>The settings of group relative policy optimization (Shao et al. 2024). Names and defaults follow TRL, except for the KL
+/// penalty, which follows that paper.</summary>
 public sealed record GrpoOptions
 {
     [Setting("Which pairs of a prompt's samples are judged: all pairs, each against the next, or a knock-out bracket.")]
@@ -62,7 +62,7 @@ public sealed record GrpoOptions
     [Setting("Passes over a step's samples.", AtLeast = 1, AtMost = 1000)]
     public int NumIterations { get; init; } = 1;
 
-    /// <summary>Updates by the samples of one step.</summary>
+    /// <summary>The number of optimizer updates on the samples of one step.</summary>
     public int Updates => StepsPerGeneration * NumIterations;
 
     /// <summary>Whether it compares with a reference model. Where it does not, none is computed and none is kept.</summary>

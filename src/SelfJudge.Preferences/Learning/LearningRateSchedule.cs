@@ -2,7 +2,7 @@ using SelfJudge.Preferences.Settings;
 
 namespace SelfJudge.Preferences.Learning;
 
-/// <summary>What becomes of the learning rate after its warm-up: it stays, or goes down half a cosine to zero.</summary>
+/// <summary>The learning rate after warm-up: constant, or a half-cosine decay to zero.</summary>
 public enum DecayShape { Constant, Cosine }
 
 /// <summary>Linear warm-up to a peak, then constant or down a half cosine. As in transformers, the cosine begins at the

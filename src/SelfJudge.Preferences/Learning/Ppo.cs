@@ -37,10 +37,10 @@ public sealed record PpoOptions
     public int InnerEpochs { get; init; } = 1;
 }
 
-/// <summary>What one token adds to PPO's loss, and the derivatives by the new log-probability and the new value.</summary>
+/// <summary>One token's PPO loss, and its derivatives with respect to the new log-probability and the new value.</summary>
 public readonly record struct PpoTokenLoss(double Policy, double Value, double ByLogProb, double ByValue, bool IsClipped);
 
-/// <summary>The plain parts of PPO. Token by token; log-probabilities in nats.</summary>
+/// <summary>The per-token arithmetic of PPO. Log-probabilities are in nats.</summary>
 public static class Ppo
 {
     /// <summary>

@@ -1,9 +1,9 @@
 namespace SelfJudge.Preferences.Learning;
 
-/// <summary>What an Improve step of ReST learns from (Gulcehre et al. 2023): the samples above a quantile of the reward.</summary>
+/// <summary>Selects the samples for an Improve step of ReST (Gulcehre et al. 2023): those above a quantile of the reward.</summary>
 public static class RewardThreshold
 {
-    /// <summary>The q-quantile, linear between order statistics (as NumPy's default has it).</summary>
+    /// <summary>The q-quantile, interpolated linearly between order statistics (NumPy's default).</summary>
     public static double Quantile(IReadOnlyList<double> rewards, double q)
     {
         if (rewards.Count == 0)

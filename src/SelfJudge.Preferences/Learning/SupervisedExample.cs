@@ -2,7 +2,7 @@ using SelfJudge.Preferences.Settings;
 
 namespace SelfJudge.Preferences.Learning;
 
-/// <summary>What a token of a training sequence is, which decides whether and how it is learned.</summary>
+/// <summary>The role of a token in a training sequence, which decides whether and how it is learned.</summary>
 public enum TokenPart : byte
 {
     /// <summary>Context: no loss.</summary>
@@ -22,7 +22,7 @@ public enum TokenPart : byte
 }
 
 /// <summary>A training sequence.</summary>
-/// <param name="Parts">What each token of <paramref name="Tokens"/> is.</param>
+/// <param name="Parts">The role of each token in <paramref name="Tokens"/>.</param>
 public sealed record SupervisedExample(int[] Tokens, TokenPart[] Parts);
 
 /// <summary>
@@ -52,7 +52,7 @@ public sealed record PartWeights(
         _ => 0,
     };
 
-    /// <summary>What recipes and metrics call a part.</summary>
+    /// <summary>A part's name in recipes and metrics.</summary>
     public static string NameOf(TokenPart part) => part switch
     {
         TokenPart.Response => "response",

@@ -22,7 +22,7 @@ public enum PreferenceLossKind
     /// <summary>ORPO (Hong et al. 2024): no reference, an odds ratio beside the likelihood of the chosen response.</summary>
     Orpo,
 
-    /// <summary>KTO (Ethayarajh et al. 2024): the responses of a pair each by itself, against the batch's divergence.</summary>
+    /// <summary>KTO (Ethayarajh et al. 2024): scores each response of a pair separately, relative to the batch's divergence.</summary>
     Kto,
 
     /// <summary>Reward distillation (Fisch et al. 2024): βΔ is to match the log-odds of the label.</summary>

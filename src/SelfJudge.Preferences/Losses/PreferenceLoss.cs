@@ -46,13 +46,13 @@ public sealed record PreferenceLoss(
     /// <summary>Whether it compares with a reference model. Where it does not, none is computed and none is kept.</summary>
     public bool NeedsReference => Function.NeedsReference;
 
-    /// <summary>Whether it compares with the divergence from the reference over mismatched prompts and responses of its batch.</summary>
+    /// <summary>Whether the loss needs the divergence from the reference on the batch's mismatched prompts and responses.</summary>
     public bool NeedsBaseline => Function.NeedsBaseline;
 
-    /// <summary>Whether pairs may have a probability each for their label, in place of one <see cref="LabelSmoothing"/>.</summary>
+    /// <summary>Whether each pair may have its own label probability, instead of one shared <see cref="LabelSmoothing"/>.</summary>
     public bool TakesProbabilities => Function.TakesProbabilities;
 
-    /// <summary>Whether it has nothing to aim at where labels are certain.</summary>
+    /// <summary>Whether the loss needs soft labels, because it has no finite target for certain ones.</summary>
     public bool NeedsProbabilities => Function.NeedsProbabilities;
 
     /// <summary>Whether the likelihood of the chosen response is part of it.</summary>

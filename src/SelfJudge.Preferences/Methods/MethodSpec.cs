@@ -2,7 +2,7 @@ using SelfJudge.Preferences.Settings;
 
 namespace SelfJudge.Preferences.Methods;
 
-/// <summary>What a step takes from the data.</summary>
+/// <summary>The kind of data that a step consumes.</summary>
 public enum StepData
 {
     /// <summary>Chosen responses, and pairs to be judged in both orders.</summary>
@@ -15,7 +15,7 @@ public enum StepData
     Prompts,
 }
 
-/// <summary>Whose samples a step learns from.</summary>
+/// <summary>The model that generates a step's samples.</summary>
 public enum SampleSource
 {
     None,
@@ -27,30 +27,30 @@ public enum SampleSource
     Policy,
 }
 
-/// <summary>What is said of samples before they are learned from.</summary>
+/// <summary>The kind of feedback that samples get before training.</summary>
 public enum SampleFeedback
 {
     None,
 
-    /// <summary>Pairs are judged, as a bracket puts them.</summary>
+    /// <summary>Pairs are judged in a knock-out bracket.</summary>
     Bracket,
 
-    /// <summary>All are judged against one of them.</summary>
+    /// <summary>Every sample is judged against one baseline sample.</summary>
     Acceptance,
 
-    /// <summary>Each is rewarded by itself.</summary>
+    /// <summary>Each sample is rewarded separately.</summary>
     Reward,
 
     /// <summary>Pairs are judged, and each is rewarded by its share of wins.</summary>
     WinShare,
 }
 
-/// <summary>What a step minimises.</summary>
+/// <summary>The loss that a step minimises.</summary>
 public enum MethodLoss
 {
     CrossEntropy,
 
-    /// <summary>One of preference pairs (<see cref="Losses.PreferenceLoss"/>).</summary>
+    /// <summary>A loss over preference pairs (<see cref="Losses.PreferenceLoss"/>).</summary>
     Preference,
 
     BradleyTerry,
@@ -58,11 +58,11 @@ public enum MethodLoss
     /// <summary>The clipped surrogate and the value loss.</summary>
     Ppo,
 
-    /// <summary>The clipped surrogate by advantages within a prompt's samples, and a penalty on the divergence.</summary>
+    /// <summary>The clipped surrogate with group-relative advantages, plus a KL penalty.</summary>
     Grpo,
 }
 
-/// <summary>What a model has beside its vocabulary's head.</summary>
+/// <summary>The extra head that a model has besides its language-model head.</summary>
 public enum MethodHead
 {
     None,
@@ -74,7 +74,7 @@ public enum MethodHead
     Value,
 }
 
-/// <summary>A method: what everybody who has to do with its stages needs to know of it. Nobody else tells methods apart.</summary>
+/// <summary>Describes a training method. Other code reads these properties instead of distinguishing methods itself.</summary>
 public sealed record MethodSpec
 {
     public required StageMethod Method { get; init; }
@@ -92,37 +92,37 @@ public sealed record MethodSpec
 
     public MethodHead Head { get; init; } = MethodHead.None;
 
-    /// <summary>The keys of a stage, with those in its groups as <c>group.key</c>, that not every method has and this one does.</summary>
+    /// <summary>The method-specific stage keys that this method accepts. Nested keys are written as <c>group.key</c>.</summary>
     public required IReadOnlyList<string> Keys { get; init; }
 
     /// <summary>Whether it teaches the model to judge.</summary>
     public bool TeachesJudging { get; init; }
 
-    /// <summary>Whether what it leaves is measured as a judge on held-out pairs: as a reward model where that is what it is.</summary>
+    /// <summary>Whether the resulting model is measured on held-out pairs, as a judge or, if it is one, as a reward model.</summary>
     public bool IsMeasured { get; init; } = true;
 
-    /// <summary>The steps of a stage that sample, which come first.</summary>
+    /// <summary>The number of sampling steps in a stage. They come first.</summary>
     public Func<StageRecipe, int> SamplingSteps { get; init; } = stage => stage.Steps;
 
-    /// <summary>The optimizer's updates in all steps of a stage.</summary>
+    /// <summary>The total number of optimizer updates in a stage.</summary>
     public Func<StageRecipe, double> Updates { get; init; } = stage => stage.Steps;
 
-    /// <summary>The pairs that a prompt's samples yield at most.</summary>
+    /// <summary>The maximum number of pairs from one prompt's samples.</summary>
     public Func<StageRecipe, int> PairsOfPrompt { get; init; } = _ => 0;
 
-    /// <summary>The pairs of a prompt's samples that are judged beyond the matches of a bracket, at most.</summary>
+    /// <summary>The maximum number of pairs per prompt that are judged in addition to the bracket's matches.</summary>
     public Func<StageRecipe, int> FurtherPairsOfPrompt { get; init; } = _ => 0;
 
-    /// <summary>The comparisons of a prompt's samples, or of each with a blank response, at most.</summary>
+    /// <summary>The maximum number of comparisons per prompt, between samples or against a blank response.</summary>
     public int ComparisonsOfPrompt(StageRecipe stage) => IsRewarded ? stage.Samples : stage.Samples - 1 + FurtherPairsOfPrompt(stage);
 
-    /// <summary>The fewest steps by which a stage does all that it does.</summary>
+    /// <summary>The minimum number of steps in which a stage goes through all of its phases.</summary>
     public Func<StageRecipe, int> FewestSteps { get; init; } = _ => 2;
 
-    /// <summary>What its stages must keep to, beyond what follows from the rest: each with its key and what is wrong otherwise.</summary>
+    /// <summary>The method's extra validation rules for a stage, each with its key and error message.</summary>
     public Func<StageRecipe, IEnumerable<(bool Holds, string Key, string Otherwise)>> Checks { get; init; } = _ => [];
 
-    /// <summary>How recipes, reports and error messages call it.</summary>
+    /// <summary>The method's name in recipes, reports and error messages.</summary>
     public string Name => SettingNames.Of(Method);
 
     /// <summary>Whether its stages first gather samples, and learn from them in later steps that sample nothing.</summary>
@@ -131,7 +131,7 @@ public sealed record MethodSpec
     /// <summary>Whether its steps begin with samples of prompts.</summary>
     public bool IsRollout => Data == StepData.Prompts;
 
-    /// <summary>Whether those come from the policy as it is at that step.</summary>
+    /// <summary>Whether its samples come from the current policy.</summary>
     public bool IsOnPolicy => Samples == SampleSource.Policy;
 
     /// <summary>Whether samples are rewarded one by one instead of judged in pairs.</summary>

@@ -1,6 +1,6 @@
 namespace SelfJudge.Preferences.Methods;
 
-/// <summary>The methods that a stage can use; what each of them is, its <see cref="MethodSpec"/> says.</summary>
+/// <summary>The methods that a stage can use. Each is described by its <see cref="MethodSpec"/>.</summary>
 public enum StageMethod
 {
     Sft,
@@ -16,10 +16,10 @@ public enum StageMethod
     Grpo,
 }
 
-/// <summary>What is known of every method: the one table that a new one is entered in.</summary>
+/// <summary>The table of all methods. A new method is registered here.</summary>
 public static class StageMethods
 {
-    /// <summary>Every method, in the order in which users read of them.</summary>
+    /// <summary>Every method, in the order in which they are shown to users.</summary>
     public static IReadOnlyList<MethodSpec> All { get; } =
     [
         SftMethod.Spec, JsftMethod.Spec, DpoMethod.Spec, RmMethod.Spec, OffPolicyMethod.Spec, SelfJudgeMethod.Spec, RsoMethod.Spec,
@@ -32,6 +32,6 @@ public static class StageMethods
 
     public static MethodSpec Of(StageMethod method) => ByMethod[method];
 
-    /// <summary>The methods whose stages have a key, such as <c>loss_weights.judge_token</c>; empty where all have it.</summary>
+    /// <summary>The methods that accept a stage key, such as <c>loss_weights.judge_token</c>; empty if all of them do.</summary>
     public static IReadOnlyList<MethodSpec> Having(string key) => KeysOfSome.Contains(key) ? [.. All.Where(m => m.Keys.Contains(key))] : [];
 }

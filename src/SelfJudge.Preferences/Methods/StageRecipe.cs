@@ -15,7 +15,7 @@ public sealed record StageRecipe
     [Setting("What the stage does.", IsRequired = true)]
     public StageMethod Method { get; init; }
 
-    /// <summary>What its method is.</summary>
+    /// <summary>The specification of the stage's method.</summary>
     public MethodSpec Spec => StageMethods.Of(Method);
 
     [Setting("The stage whose model this one starts from; by default the run's model. A frozen copy is the reference and the default "
@@ -50,7 +50,7 @@ public sealed record StageRecipe
     [Setting("Pairs judged per step. A pairwise judge learns each in both orders.", AtLeast = 0, AtMost = 1_048_576)]
     public int JudgePairs { get; init; }
 
-    /// <summary>The share of judge pairs with a synthetic negative, where those are on and <see cref="Negatives"/> does not say.</summary>
+    /// <summary>The default share of judge pairs with a synthetic negative, if those are on and <see cref="Negatives"/> is unset.</summary>
     public const double UsualNegatives = 0.25;
 
     [Setting("The share of judge pairs that get a third, bad answer which needs no label: the prompt itself, another prompt's answer, or "
@@ -164,24 +164,24 @@ public sealed record StageRecipe
     [Setting("Include this stage's model in the evaluation. Turn it off for a stage that only trains a judge.")]
     public bool Evaluate { get; init; } = true;
 
-    /// <summary>Whether the evaluation has its model answer.</summary>
+    /// <summary>Whether the stage's model is included in the evaluation.</summary>
     public bool IsEvaluated => Evaluate && Spec.IsPolicy;
 }
 
-/// <summary>Which of its steps' models a stage leaves.</summary>
+/// <summary>Selects the step whose model a stage saves as its result.</summary>
 public enum ModelSelection
 {
-    /// <summary>The last.</summary>
+    /// <summary>The last step.</summary>
     Last,
 
-    /// <summary>The one at which an alarm was raised; the last where none was.</summary>
+    /// <summary>The step at which an alarm was raised; the last step if there was no alarm.</summary>
     Health,
 
-    /// <summary>The one with the best score on held-out pairs.</summary>
+    /// <summary>The step with the best score on held-out pairs.</summary>
     HeldOut,
 }
 
-/// <summary>AdamW.</summary>
+/// <summary>The settings of the AdamW optimizer.</summary>
 public sealed record OptimizerRecipe
 {
     [Setting("The decay of the first moment.", AtLeast = 0, LessThan = 1)]

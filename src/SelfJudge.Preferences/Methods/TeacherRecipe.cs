@@ -8,7 +8,7 @@ public enum TeacherChoice { Random, Unsure }
 /// <summary>A grader or a person whose verdicts are scarce. Policy and judge learn from them, and the judge grades all the rest.</summary>
 public sealed record TeacherRecipe
 {
-    /// <summary>The teacher who is a person at the label page.</summary>
+    /// <summary>The teacher name that stands for a person at the label page.</summary>
     public const string Person = "me";
 
     [Setting("Who labels: a name from judge.graders, graders for their sum, oracle, or me for a person at the run's label page.",
@@ -37,6 +37,6 @@ public sealed record TeacherRecipe
 
     public bool IsPerson => Grader == Person;
 
-    /// <summary>The labels that are learned again in a step of so many prompts.</summary>
+    /// <summary>The number of earlier labels to replay in a step with the given number of prompts.</summary>
     public int ReplayedOf(int prompts) => Replay ?? (prompts + 1) / 2;
 }

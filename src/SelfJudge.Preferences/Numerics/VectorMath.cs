@@ -3,8 +3,8 @@ using System.Runtime.Intrinsics;
 
 namespace SelfJudge.Preferences.Numerics;
 
-/// <summary>Functions of vectors of float32. Where the processor has 256 bits, the runtime makes two operations of each, to the same
-/// bits.</summary>
+/// <summary>Functions of float32 vectors. On a 256-bit processor the runtime splits each operation in two, with bit-identical
+/// results.</summary>
 public static class VectorMath
 {
     /// <summary>exp(x) to within 2 units in the last place: 2^n·e^r with |r| ≤ ln2/2, e^r by its Taylor polynomial of degree 7. Below −87

@@ -17,7 +17,7 @@ public sealed class CounterRandom(ulong seed)
     /// <summary>The next number in [0, 1).</summary>
     public double Uniform() => Uniform(seed, _next++);
 
-    /// <summary>A seed for something that draws numbers of its own.</summary>
+    /// <summary>A seed for another random generator.</summary>
     public ulong NextSeed() => Seeds.Derive(seed, (long)_next++);
 
     /// <summary>The next integer in [0, <paramref name="bound"/>).</summary>

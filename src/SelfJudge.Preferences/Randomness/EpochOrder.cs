@@ -1,12 +1,12 @@
 namespace SelfJudge.Preferences.Randomness;
 
-/// <summary>An endless way through some items: each of them once an epoch. Any thread may ask.</summary>
-/// <param name="reshuffles">Whether every epoch has an order of its own; else all have the first one's.</param>
+/// <summary>An endless ordering of items that visits each one once per epoch. It is thread-safe.</summary>
+/// <param name="reshuffles">Whether each epoch is shuffled anew; otherwise all epochs repeat the first one's order.</param>
 public sealed class EpochOrder(int count, ulong seed, bool reshuffles = true)
 {
     private Tuple<long, int[]>? _latest; // a reference, so that other threads see a whole one
 
-    /// <summary>The item at the n-th place, from 0.</summary>
+    /// <summary>The item at position n, from 0.</summary>
     public int this[long n]
     {
         get

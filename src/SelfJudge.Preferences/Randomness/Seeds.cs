@@ -6,7 +6,7 @@ namespace SelfJudge.Preferences.Randomness;
 /// </summary>
 public static class Seeds
 {
-    /// <summary>A seed for one part of what <paramref name="seed"/> governs.</summary>
+    /// <summary>Derives an independent seed from <paramref name="seed"/> for one numbered part of the work.</summary>
     public static ulong Derive(ulong seed, long part) => Mix(seed ^ Mix((ulong)part + 0x9E3779B97F4A7C15));
 
     /// <inheritdoc cref="Derive(ulong, long)"/>

@@ -2,8 +2,8 @@ using SelfJudge.Preferences.Settings;
 
 namespace SelfJudge.Preferences.Recipes;
 
-/// <summary>Where prompt and responses stand in rows of no known layout: the name of a column, or a path with dots into what it holds,
-/// where a number is a place in a list, from 0.</summary>
+/// <summary>The columns of prompt and responses in rows of an unknown layout. Each is a column name or a dotted path into the column's
+/// value, in which a number is a list index from 0.</summary>
 public sealed record ColumnPaths
 {
     [Setting("The column of the prompt, a text or a list of turns. Omit it if both responses are whole dialogues.")]
@@ -20,8 +20,8 @@ public sealed record ColumnPaths
 
     internal bool NamesOnlyPrompts => this is { Prompt: not null, Chosen: "", Rejected: null };
 
-    /// <summary>Reads them as an option has them: <c>prompt=question,chosen=answers.0,rejected=answers.1</c>.</summary>
-    /// <exception cref="FormatException">They are written otherwise; the message says what is wrong.</exception>
+    /// <summary>Parses the form of a command-line option: <c>prompt=question,chosen=answers.0,rejected=answers.1</c>.</summary>
+    /// <exception cref="FormatException">The text is not of that form; the message says what is wrong.</exception>
     public static ColumnPaths Parse(string text)
     {
         var paths = new ColumnPaths();
@@ -41,7 +41,7 @@ public sealed record ColumnPaths
         return paths.FindProblem() is { } problem ? throw new FormatException(problem) : paths;
     }
 
-    /// <summary>As a setting of a recipe has them.</summary>
+    /// <summary>The paths as a YAML mapping, for a recipe setting.</summary>
     public string ToYaml() =>
         $"{{{string.Join(", ", new[] { ("prompt", Prompt), ("chosen", Chosen), ("rejected", Rejected), ("system", System) }
             .Where(p => p.Item2 is [_, ..]).Select(p => $"{p.Item1}: '{p.Item2!.Replace("'", "''", StringComparison.Ordinal)}'"))}}}";

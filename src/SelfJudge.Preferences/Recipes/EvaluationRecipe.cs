@@ -13,10 +13,10 @@ public sealed record EvaluationRecipe
     /// <summary>The name of the model that the run starts from, before any stage.</summary>
     public const string Start = JudgeRef.Start.Word;
 
-    /// <summary>A model of the run, as people read of it.</summary>
+    /// <summary>The display name of one of the run's models.</summary>
     public static string Called(string model) => model == Start ? new JudgeRef.Start().Called : model;
 
-    /// <summary>The prompts of files that are answered where <see cref="Prompts"/> does not say.</summary>
+    /// <summary>The default number of evaluation prompts for data from files, if <see cref="Prompts"/> is unset.</summary>
     public const int PromptsOfFiles = 100;
 
     internal const string Sft = "SFT";

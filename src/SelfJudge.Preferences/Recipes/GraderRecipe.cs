@@ -10,7 +10,7 @@ public enum GraderCheck { Ifeval, Exact, Number, Regex, JsonSchema }
 /// <summary>TRL's two formats of prompts and completions: texts, or lists of messages.</summary>
 public enum TrlFormat { Standard, Conversational }
 
-/// <summary>A reward function that a user brings. With only a name, it means the grader that the silo's operator registered.</summary>
+/// <summary>A user-supplied reward function. With only a name, it refers to a grader that the silo's operator registered.</summary>
 public sealed partial record GraderRecipe
 {
     /// <summary>The judge that is the weighted sum of all a recipe's graders.</summary>
@@ -60,7 +60,7 @@ public sealed partial record GraderRecipe
     [Setting("The seconds that a program, function or address may take for one prompt.", MoreThan = 0, AtMost = 1_000_000)]
     public double Timeout { get; init; } = 120;
 
-    /// <summary>Whether it says what it is, and not only its name.</summary>
+    /// <summary>Whether the recipe defines the grader, instead of only naming a registered one.</summary>
     public bool IsDefined => (Program ?? Python ?? Address) is not null || Check is not null;
 
     public static bool IsName(string text) => NameForm().IsMatch(text);
@@ -69,7 +69,7 @@ public sealed partial record GraderRecipe
     public bool IsSameAs(GraderRecipe other) =>
         JsonSerializer.Serialize(this with { Weight = 1 }) == JsonSerializer.Serialize(other with { Weight = 1 });
 
-    /// <summary>What is wrong with it; null if nothing is.</summary>
+    /// <summary>Describes the first invalid setting; null if all are valid.</summary>
     public string? FindProblem() => Problems().FirstOrDefault(problem => problem.IsThere).What;
 
     private IEnumerable<(bool IsThere, string? What)> Problems()

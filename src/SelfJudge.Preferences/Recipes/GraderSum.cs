@@ -6,7 +6,7 @@ namespace SelfJudge.Preferences.Recipes;
 /// <summary>Graders by name, with the weights of their scores. As a judge it is written <c>grader:length*0.5,format</c>.</summary>
 public sealed record GraderSum(IReadOnlyList<(string Name, double Weight)> Terms)
 {
-    /// <summary>The kind of judge that it is.</summary>
+    /// <summary>The judge kind for graders.</summary>
     public const string Kind = "grader";
 
     public JudgeRef.Registered Judge => new(Kind, string.Join(',', Terms.Select(term =>
@@ -14,7 +14,7 @@ public sealed record GraderSum(IReadOnlyList<(string Name, double Weight)> Terms
 
     public static GraderSum Of(IEnumerable<GraderRecipe> graders) => new([.. graders.Select(grader => (grader.Name, grader.Weight))]);
 
-    /// <summary>The graders of a judge's name; null if it is another kind of judge.</summary>
+    /// <summary>Parses the graders in a judge's name; null if it names another kind of judge.</summary>
     /// <exception cref="RecipeException">The name is not well formed.</exception>
     public static GraderSum? Parse(string judge) => JudgeRef.Registered.Parse(judge) is { Of: Kind, Argument: var terms }
         ? new GraderSum([.. terms.Split(',').Select(term => TermOf(term, judge))]) : null;

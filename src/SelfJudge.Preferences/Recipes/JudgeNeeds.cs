@@ -3,7 +3,7 @@ using SelfJudge.Preferences.Methods;
 
 namespace SelfJudge.Preferences.Recipes;
 
-/// <summary>What a stage's settings need of its judge.</summary>
+/// <summary>Checks that a judge has the abilities that a stage's settings require.</summary>
 public static class JudgeNeeds
 {
     /// <summary>The first key of a stage that needs more than its judge can give, and what to do; null if there is none.</summary>

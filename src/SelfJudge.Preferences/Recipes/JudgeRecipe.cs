@@ -22,7 +22,7 @@ public sealed record JudgeRecipe
     internal IReadOnlyList<string> InForm(IReadOnlyList<string> templates) =>
         Form is { } form ? [.. templates.Select(name => PointwiseTemplates.InForm(name, form))] : templates;
 
-    /// <summary>The pairs of files that are judged where <see cref="HeldOutPairs"/> does not say.</summary>
+    /// <summary>The default number of held-out pairs to judge for data from files, if <see cref="HeldOutPairs"/> is unset.</summary>
     public const int HeldOutPairsOfFiles = 500;
 
     [Setting("The most held-out pairs on which a stage's model is measured as a judge. The default is all of the built-in world's, or 500 "
@@ -58,11 +58,11 @@ public sealed record JudgeRecipe
     internal GraderSum? GradersOf(string judge) =>
         Graders.Where(grader => grader.Name == judge || judge == GraderRecipe.All).ToList() is [_, ..] named ? GraderSum.Of(named) : null;
 
-    /// <summary>The endpoint of a name; null where a judge so named is something else.</summary>
+    /// <summary>The endpoint with the given name; null if there is none.</summary>
     public JudgeEndpoint? EndpointOf(string? judge) => Endpoints.FirstOrDefault(e => e.Name == judge);
 }
 
-/// <summary>A chat model behind an OpenAI-compatible address as a judge, as OAIF has it (Guo et al. 2024).</summary>
+/// <summary>A chat model at an OpenAI-compatible address, used as a judge as in OAIF (Guo et al. 2024).</summary>
 public sealed partial record JudgeEndpoint
 {
     [Setting("The name by which judge keys refer to it.", IsRequired = true)]
@@ -83,7 +83,7 @@ public sealed partial record JudgeEndpoint
     [Setting("The most concurrent requests from each silo.", AtLeast = 1, AtMost = 1024)]
     public int Requests { get; init; } = 8;
 
-    /// <summary>What is wrong with it; null where nothing is.</summary>
+    /// <summary>Describes the first invalid setting; null if all are valid.</summary>
     public string? FindProblem() => FindAddressProblem()
         ?? (string.IsNullOrWhiteSpace(Model) ? $"name the model that is to judge at {Address}"
         : Templates.Count == 0 ? "name at least one template"
@@ -92,8 +92,8 @@ public sealed partial record JudgeEndpoint
     private string? FindPointwise() => Templates.FirstOrDefault(t => JudgeTemplate.FindBuiltIn(t)?.Form == JudgeForm.Pointwise) is { } name
         ? $"an endpoint compares pairs, and the template {name} is pointwise: name a pairwise one" : null;
 
-    /// <summary>What is wrong with the address or the name of its key's variable; null where nothing is. Neither is repeated where it may
-    /// hold a secret.</summary>
+    /// <summary>Describes a problem with the address or with the name of the API key's variable; null if there is none. The message omits
+    /// any value that may hold a secret.</summary>
     public string? FindAddressProblem() =>
         !Uri.TryCreate(Address, UriKind.Absolute, out var address) || address.Scheme is not ("http" or "https") || address.Host.Length == 0
             ? "write the address as https://HOST/v1"

@@ -3,23 +3,23 @@ using SelfJudge.Preferences.Judging;
 
 namespace SelfJudge.Preferences.Recipes;
 
-/// <summary>Who judges, or rewards, as recipes and options name it: parsed here, and nowhere else.</summary>
+/// <summary>A reference to a judge or reward model, as written in recipes and options. This is the only parser of such names.</summary>
 public abstract partial record JudgeRef
 {
     private JudgeRef()
     {
     }
 
-    /// <summary>How it is written.</summary>
+    /// <summary>The name as written in recipes and options.</summary>
     public abstract string Name { get; }
 
-    /// <summary>How people read of it.</summary>
+    /// <summary>The display name.</summary>
     public virtual string Called => Name;
 
     /// <summary>The name of its kind; null if it is a model on a model host.</summary>
     public virtual string? Kind => null;
 
-    /// <summary>What its name alone says that it can give. A registered kind says that itself, before the run's first step.</summary>
+    /// <summary>The abilities implied by the name alone. A registered kind reports its own before the run's first step.</summary>
     public virtual JudgeAbilities Abilities => JudgeAbilities.All;
 
     /// <summary>Whether it is one of the run's own models, and so not independent of the policies.</summary>
@@ -63,7 +63,7 @@ public abstract partial record JudgeRef
         public override string Name => Of;
     }
 
-    /// <summary>A chat model that is none of ours.</summary>
+    /// <summary>An external chat model.</summary>
     public sealed record Endpoint(JudgeEndpoint At) : JudgeRef
     {
         public const string Word = "endpoint";
@@ -87,23 +87,23 @@ public abstract partial record JudgeRef
             KindAndArgument().Match(named) is { Success: true, Groups: var parts } ? new(parts[1].Value, parts[2].Value) : null;
     }
 
-    /// <summary>A model folder from elsewhere.</summary>
+    /// <summary>A model folder outside the run.</summary>
     public sealed record Folder(string Path) : JudgeRef
     {
         public override string Name => Path;
     }
 
-    /// <summary>Whether a name means something wherever a judge is named.</summary>
+    /// <summary>Whether a name is a reserved judge name: oracle, policy or start.</summary>
     public static bool IsWord(string name) => name is Oracle.Word or Policy.Word or Start.Word;
 
-    /// <summary>Whether a text is a path: what it means does not depend on what lies in anybody's current directory.</summary>
+    /// <summary>Whether a text is a path. This depends only on the text, not on the contents of the current directory.</summary>
     public static bool IsPath(string named) => named.AsSpan().IndexOfAny('/', '\\') >= 0;
 
-    /// <summary>Whether a text is an address, which may hold a secret: it goes into <c>judge.endpoints</c>, and is not repeated.</summary>
+    /// <summary>Whether a text is an address. It may hold a secret, so it belongs in <c>judge.endpoints</c> and is never echoed.</summary>
     public static bool IsAddress(string named) => named.Contains("://", StringComparison.Ordinal);
 
-    /// <summary>What a name means in a recipe; null where it is neither a word, nor a stage, endpoint or grader of it, nor a path,
-    /// nor a kind with its argument.</summary>
+    /// <summary>Resolves a judge name in a recipe. Null unless it is a reserved name, one of the recipe's stages, endpoints or graders, a
+    /// path, or a kind with its argument.</summary>
     public static JudgeRef? Parse(string named, Recipe recipe) =>
         named == Oracle.Word ? new Oracle()
         : named == Policy.Word ? new Policy()
@@ -114,8 +114,8 @@ public abstract partial record JudgeRef
         : IsPath(named) && !IsAddress(named) ? new Folder(named)
         : Registered.Parse(named);
 
-    /// <summary>What an option of the console means: the oracle, an address, a kind with its argument, or else a model.</summary>
-    /// <param name="endpoint">What goes with an address.</param>
+    /// <summary>Resolves a console option: the oracle, an address, a kind with its argument, or else a model.</summary>
+    /// <param name="endpoint">The endpoint settings to use if the option is an address.</param>
     public static JudgeRef ParseOption(string named, JudgeEndpoint endpoint) =>
         named == Oracle.Word ? new Oracle()
         : IsAddress(named) ? new Endpoint(endpoint with { Name = named, Address = named })

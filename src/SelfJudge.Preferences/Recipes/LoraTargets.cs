@@ -5,7 +5,7 @@ namespace SelfJudge.Preferences.Recipes;
 /// <summary>The projections that a LoRA adapter can be on, and how PEFT names them.</summary>
 public static class LoraTargets
 {
-    /// <summary>PEFT's word for all of them.</summary>
+    /// <summary>PEFT's name for all projections.</summary>
     public const string AllLinear = "all-linear";
 
     // More than any model has: a pattern that tells layers apart matches some of them and not all.
@@ -15,8 +15,8 @@ public static class LoraTargets
     public static IReadOnlyList<string> Modules { get; } = ["q_proj", "k_proj", "v_proj", "o_proj", "gate_proj", "up_proj", "down_proj"];
 
     /// <summary>
-    /// The projections that PEFT's <c>target_modules</c> comes to: a module's name or the end of its path such as
-    /// <c>self_attn.q_proj</c>, <c>all-linear</c>, or a regular expression that whole paths match.
+    /// Resolves PEFT's <c>target_modules</c> to projections. A target is a module name, a path suffix such as <c>self_attn.q_proj</c>,
+    /// <c>all-linear</c>, or a regular expression that matches whole paths.
     /// </summary>
     /// <exception cref="ArgumentException">A target is none of these, or names some layers only; the message says what can be
     /// named.</exception>

@@ -26,7 +26,7 @@ public sealed record ModelRecipe
     public int? MaxActiveSequences { get; init; }
 }
 
-/// <summary>The shape of a model of random weights over the built-in world's words.</summary>
+/// <summary>The shape of a randomly initialized model over the built-in world's vocabulary.</summary>
 public sealed record InitRecipe
 {
     [Setting("The size of a hidden state.", AtLeast = 1, AtMost = 65_536)]

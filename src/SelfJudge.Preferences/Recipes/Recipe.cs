@@ -60,9 +60,9 @@ public sealed record Recipe
     public double CheckpointMinutes { get; init; } = 5;
 
     /// <summary>
-    /// The recipe with what follows from the rest of it. On files that hold prompts out, a run whose recipe has no evaluation
-    /// compares every evaluated stage with the model that it starts from; a baseline that is left out is the stage SFT where
-    /// there is one, or on files else that model. Built-in judge templates take the form that <c>judge.form</c> names.
+    /// The recipe with derived defaults filled in. A run on files of pairs that has no evaluation gets one for every evaluated stage. An
+    /// omitted baseline is the control, else the stage SFT, or the starting model for a run on files without that stage. Built-in judge
+    /// templates take the form that <c>judge.form</c> names.
     /// </summary>
     public Recipe Completed()
     {
@@ -85,7 +85,7 @@ public sealed record Recipe
     public double NegativesOf(StageRecipe stage) =>
         stage.Negatives ?? (Revision >= Revisions.Third || FormOf(stage) == JudgeForm.Pointwise ? StageRecipe.UsualNegatives : 0);
 
-    /// <summary>Whether a stage ends and goes back when its samples drift.</summary>
+    /// <summary>Whether a stage stops and rolls back when its samples drift.</summary>
     public bool StopsOnDrift(StageRecipe stage) => stage.Spec.IsOnPolicy && (stage.StopOnDrift ?? Revision >= Revisions.Third);
 
     /// <summary>Whether a CPU's cores compute each batch of a stage together.</summary>
@@ -94,18 +94,18 @@ public sealed record Recipe
     /// <summary>Whether judges read a sample's thoughts too.</summary>
     public bool JudgeReadsThoughts() => Judge.ReadsThoughts ?? Revision < Revisions.Third;
 
-    /// <summary>Whether a stage's model is handed over only if nothing speaks against it (<see cref="Control"/>).</summary>
+    /// <summary>Whether a stage's model must pass the checks against the control to be handed over (<see cref="Control"/>).</summary>
     public bool IsOnTrial(StageRecipe stage) => Control is not null && stage.Name == Stages[^1].Name;
 
-    /// <summary>The held-out pairs that the models of stages are measured on as judges, at most; null for all of them.</summary>
+    /// <summary>The maximum number of held-out pairs on which stages' models are measured as judges; null for all.</summary>
     public int? JudgedPairs => Judge.HeldOutPairs ?? (Data.WorldPairs > 0 ? null : JudgeRecipe.HeldOutPairsOfFiles);
 
-    /// <summary>The held-out prompts of the evaluation, at most; null for all of them.</summary>
+    /// <summary>The maximum number of held-out prompts in the evaluation; null for all.</summary>
     public int? EvaluatedPrompts => Evaluation?.Prompts is { } named ? (named == 0 ? null : named) : Data.WorldPairs > 0 ? null
         : EvaluationRecipe.PromptsOfFiles;
 
-    /// <summary>The most prompts that a run of it has under way at once, in a step or in the evaluation; null where the evaluation takes
-    /// all that there are.</summary>
+    /// <summary>The maximum number of prompts in progress at once, in a step or in the evaluation; null if the evaluation uses all held-out
+    /// prompts.</summary>
     public int? PromptsAtOnce => Evaluation is not null && EvaluatedPrompts is null ? null
         : Stages.Where(s => s.Spec.IsRollout).Select(s => s.Prompts).Append(Evaluation is null ? 0 : EvaluatedPrompts!.Value).Max();
 
@@ -114,16 +114,17 @@ public sealed record Recipe
         stage.JudgeTemplates ?? (stage.From is { } from ? TemplatesOf(Stages.Single(s => s.Name == from)) : Judge.Templates);
 
     /// <summary>
-    /// The adapter of a stage's model: the one that it adds, else the one that it trains on, of the stage it starts from; null
-    /// where it trains all weights.
+    /// The adapter of a stage's model: the one that it adds, else the one inherited from the stage it starts from; null if it trains all
+    /// weights.
     /// </summary>
     public AdapterRecipe? AdapterOf(StageRecipe stage) => stage.Adapter ?? (StartOf(stage) is { } start ? AdapterOf(start) : null);
 
-    /// <summary>The stage whose whole weights a stage's adapter stands on; null for the model that the run starts from.</summary>
+    /// <summary>The stage whose full weights are the base of a stage's adapter; null for the run's starting model.</summary>
     public string? BaseOf(StageRecipe stage) =>
         stage.Adapter is null && StartOf(stage) is { } start && AdapterOf(start) is not null ? BaseOf(start) : stage.From;
 
-    /// <summary>What compares or rewards a stage's samples: what it names, else the model that it starts from.</summary>
+    /// <summary>The judge or reward model of a stage: the one that it names, else the probe's reader, else the policy if the stage has a
+    /// teacher, else the model that it starts from.</summary>
     public JudgeRef JudgeOf(StageRecipe stage) => Judged(stage.Spec.IsRewarded ? stage.Reward : stage.Judge)
         ?? ProbeReader
         ?? (stage.Teacher is not null ? new JudgeRef.Policy() : (JudgeRef?)null)
@@ -150,7 +151,7 @@ public sealed record Recipe
     /// <summary>Whether a stage measures how much its samples depend on their prompts.</summary>
     internal bool WatchesRelevance(StageRecipe stage) => Revision >= Revisions.Fourth && StopsOnDrift(stage);
 
-    /// <summary>The graders that teach a stage; null if it has no teacher, or if that is a person or no grader.</summary>
+    /// <summary>The graders that teach a stage; null if it has no teacher, or the teacher is a person or not a grader.</summary>
     public GraderSum? TeacherOf(StageRecipe stage) => stage.Teacher is not { IsPerson: false, Grader: var named } ? null
         : JudgeRef.Parse(named, this) switch
         {
@@ -160,8 +161,8 @@ public sealed record Recipe
         };
 
     /// <summary>
-    /// Who compares the run's policies: what the evaluation names, else the oracle in its world, or the first stage that
-    /// taught judging, or the model that the run starts from.
+    /// The evaluation's judge: the one that it names, else the oracle in a built-in world, else the probe's reader, else the first stage
+    /// that taught judging, else the run's starting model.
     /// </summary>
     public JudgeRef EvaluationJudge() => Judged(Evaluation?.Judge)
         ?? (Data.WorldPairs > 0 ? new JudgeRef.Oracle()
@@ -174,7 +175,7 @@ public sealed record Recipe
         .SelectMany(stage => (TeacherOf(stage) ?? GraderSum.Parse(JudgeOf(stage).Name))?.Terms.Select(term => term.Name) ?? [])
         .Distinct();
 
-    /// <summary>Whether a grader is asked, and so prompts must bring their rows.</summary>
+    /// <summary>Whether the run uses any grader, in which case prompts must keep their source rows.</summary>
     public bool HasGraders() => TrainingGraders().Any() || EvaluationJudge().Kind == GraderSum.Kind;
 
     private JudgeRef? Judged(string? named)
@@ -230,7 +231,7 @@ public sealed record DataRecipe
     public double MaxMalformed { get; init; } = 0.01;
 }
 
-/// <summary>One of several places that pairs come from.</summary>
+/// <summary>One of several sources of pairs.</summary>
 public sealed record DataSource
 {
     [Setting("A file or folder of pairs.", IsRequired = true)]

@@ -20,7 +20,7 @@ public static class RecipeFile
     public static Recipe Load(string path, IEnumerable<string>? settings = null) =>
         Read(() => TreeOf(path), path, [.. settings ?? []], ofRun: false);
 
-    /// <summary>The same, but keys that a stage's method does not have are left aside, and <paramref name="warn"/> is told.</summary>
+    /// <summary>Reads a recipe, but ignores keys that a stage's method lacks and reports them to <paramref name="warn"/>.</summary>
     /// <exception cref="RecipeException">The file or a setting is wrong; the message says where and how.</exception>
     public static Recipe Load(string path, IEnumerable<string>? settings, Action<string> warn)
     {
@@ -33,31 +33,31 @@ public static class RecipeFile
     }
 
     /// <summary>Reads a recipe from text.</summary>
-    /// <param name="name">What error messages call it.</param>
+    /// <param name="name">The recipe's name in error messages.</param>
     /// <exception cref="RecipeException">The text or a setting is wrong; the message says where and how.</exception>
     public static Recipe Parse(string yaml, string name, IEnumerable<string>? settings = null) =>
         Read(() => YamlReader.Read(yaml, line => $"{name}:{line}"), name, [.. settings ?? []], ofRun: false);
 
-    /// <summary>Reads a recipe from text as far as it can be read without looking at what it names.</summary>
-    /// <exception cref="RecipeException">The text is no recipe.</exception>
+    /// <summary>Parses a recipe from text without validating it or opening the files that it names.</summary>
+    /// <exception cref="RecipeException">The text is not a recipe.</exception>
     public static Recipe ParseUnchecked(string yaml, string name) =>
         Bind(() => YamlReader.Read(yaml, line => $"{name}:{line}"), name, [], ofRun: false).Recipe;
 
-    /// <summary>Reads the recipe that a run has in its folder. One that an earlier version wrote holds every key, also what its stages'
-    /// methods do not have; that is left aside.</summary>
+    /// <summary>Reads the recipe stored in a run's folder. Earlier versions wrote every key, including those that a stage's method does not
+    /// have; such keys are ignored.</summary>
     /// <exception cref="RecipeException">The file is wrong; the message says where and how.</exception>
     public static Recipe LoadOfRun(string path) => Read(() => TreeOf(path), path, [], ofRun: true);
 
-    /// <summary>Reads the recipe that a run has in its result, as <see cref="LoadOfRun"/> does.</summary>
+    /// <summary>Reads the recipe stored in a run's result, as <see cref="LoadOfRun"/> does.</summary>
     /// <exception cref="RecipeException">The text is wrong; the message says where and how.</exception>
     public static Recipe ParseOfRun(string yaml, string name) =>
         Read(() => YamlReader.Read(yaml, line => $"{name}:{line}"), name, [], ofRun: true);
 
-    /// <summary>The recipe with every key written out that its stages' methods have.</summary>
+    /// <summary>Writes the recipe with every key that applies to its stages' methods.</summary>
     public static string Render(Recipe recipe) => Serializer.Serialize(Plain(recipe, null)!);
 
-    /// <summary>What a recipe must say, and what it says otherwise than by default. Keys that a later version adds do not change it, where
-    /// they are not used.</summary>
+    /// <summary>Writes only the required keys and those that differ from their defaults. Keys added by a later version do not change the
+    /// output unless they are used.</summary>
     public static string RenderChosen(Recipe recipe) => Serializer.Serialize(Plain(recipe, null, onlyChosen: true)!);
 
     /// <summary>A group of keys or a list of groups as the value of a setting, without what has its default.</summary>

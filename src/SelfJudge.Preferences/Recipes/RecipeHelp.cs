@@ -4,15 +4,15 @@ using SelfJudge.Preferences.Settings;
 namespace SelfJudge.Preferences.Recipes;
 
 /// <summary>What the keys of a recipe mean and which values they take, in words.</summary>
-/// <param name="Key">From the top, such as stages[].loss.beta.</param>
+/// <param name="Key">The full path of the key, such as stages[].loss.beta.</param>
 /// <param name="Allowed">The values; empty where any text will do.</param>
-/// <param name="Methods">The methods whose stages have it; empty where all have, or it is no key of a stage.</param>
+/// <param name="Methods">The methods that accept the key; empty if all do, or if it is not a stage key.</param>
 public sealed partial record RecipeHelp(string Key, string Meaning, string Allowed, IReadOnlyList<string> Methods)
 {
-    /// <summary>Every key, each group before its own.</summary>
+    /// <summary>Every key, with each group listed before its members.</summary>
     public static IReadOnlyList<RecipeHelp> All { get; } = [.. Of(typeof(Recipe), "", [])];
 
-    /// <summary>The keys that have a part in them, written as here, as in an error (stages[0].loss.beta), or without brackets.</summary>
+    /// <summary>The keys that contain a text. Its brackets may be empty, hold an index (stages[0].loss.beta), or be omitted.</summary>
     public static IEnumerable<RecipeHelp> Find(string part) =>
         All.Where(h => Element().Replace(h.Key, "").Contains(Element().Replace(part, ""), StringComparison.Ordinal));
 

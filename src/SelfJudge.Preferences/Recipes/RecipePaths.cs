@@ -5,7 +5,7 @@ namespace SelfJudge.Preferences.Recipes;
 /// <summary>The files and folders that a recipe names.</summary>
 public static class RecipePaths
 {
-    /// <summary>Every one with its key, as it is written.</summary>
+    /// <summary>Every path as written, with its key.</summary>
     public static IEnumerable<(string Key, string Path)> Of(Recipe recipe)
     {
         var data = recipe.Data;
@@ -28,15 +28,15 @@ public static class RecipePaths
             (key, judge is not null && JudgeRef.Parse(judge, recipe) is JudgeRef.Folder folder ? folder.Path : null);
     }
 
-    /// <summary>Those of templates.</summary>
+    /// <summary>The paths of template files.</summary>
     public static IEnumerable<(string Key, string Path)> Templates(Recipe recipe) =>
         Of(recipe).Where(p => p.Key.Contains("template", StringComparison.Ordinal));
 
-    /// <summary>The first that is not absolute, and so means something else to every process; null where all are.</summary>
+    /// <summary>The first relative path, whose meaning depends on the process's current directory; null if all are absolute.</summary>
     public static (string Key, string Path)? FindRelative(Recipe recipe) =>
         Of(recipe).Where(p => !Path.IsPathFullyQualified(p.Path)).Select(p => ((string, string)?)p).FirstOrDefault();
 
-    /// <summary>The one spelling of a path: absolute, and without a separator at its end.</summary>
+    /// <summary>The canonical form of a path: absolute, and without a trailing separator.</summary>
     public static string Absolute(string path) => Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));
 
     /// <summary>Takes a judge's name that means nothing else for the folder of that name, where there is one.</summary>

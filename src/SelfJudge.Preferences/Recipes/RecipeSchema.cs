@@ -8,8 +8,8 @@ using SelfJudge.Preferences.Settings;
 
 namespace SelfJudge.Preferences.Recipes;
 
-/// <summary>The keys of a recipe as a JSON schema (draft 2020-12), for editors and other programs. What takes several keys to be wrong is
-/// not in it.</summary>
+/// <summary>The keys of a recipe as a JSON schema (draft 2020-12), for editors and other programs. It omits constraints that involve
+/// several keys.</summary>
 public static class RecipeSchema
 {
     private static readonly JsonSerializerOptions Written = new(JsonStyle.Unescaped) { WriteIndented = true };

@@ -1,6 +1,6 @@
 namespace SelfJudge.Preferences.Sampling;
 
-/// <summary>Draws the tokens of one sample in place of the usual draw. It is called on the thread that computes.</summary>
+/// <summary>Replaces the default sampler for the tokens of one sample. It is called on the compute thread.</summary>
 public interface ITokenChooser
 {
     /// <summary>The sample's next token; null if none is allowed, which fails its request.</summary>

@@ -18,10 +18,10 @@ public sealed record SamplingOptions(
     {
     }
 
-    /// <summary>Returns what is wrong, or null.</summary>
+    /// <summary>Describes the first invalid option; null if all are valid.</summary>
     public string? Problem() => SettingKeys.FindProblem(this);
 
-    /// <summary>These options, with the values that a caller has given in place of their own.</summary>
+    /// <summary>These options with a caller's overrides applied.</summary>
     public SamplingOptions With(SamplingOverrides overrides) => this with
     {
         Temperature = overrides.Temperature ?? Temperature,

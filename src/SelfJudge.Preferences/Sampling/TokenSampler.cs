@@ -53,7 +53,7 @@ public sealed class TokenSampler
     /// <summary>The factor on logits for a temperature.</summary>
     public static float Sharpness(double temperature) => (float)Math.Clamp(1 / temperature, Least, float.MaxValue);
 
-    /// <summary>The failure of a draw from logits that are not numbers.</summary>
+    /// <summary>The exception for logits that have no finite maximum.</summary>
     public static ArithmeticException NoMaximum() =>
         new("the logits hold no finite maximum: the model's weights are damaged or have diverged");
 

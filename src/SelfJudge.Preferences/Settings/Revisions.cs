@@ -1,15 +1,15 @@
 namespace SelfJudge.Preferences.Settings;
 
 /// <summary>
-/// Editions of the rules by which a run computes. A correction that changes a run's numbers makes a new one, and a run keeps the one
-/// that it began with, so that it resumes to the same bits after an upgrade.
+/// Versions of the training rules. A fix that changes a run's numbers adds a revision. A run keeps the revision that it began with, so that
+/// it resumes bit for bit after an upgrade.
 /// </summary>
 public static class Revisions
 {
     /// <summary>Version 0.1.0, whose runs name no revision.</summary>
     public const int First = 1;
 
-    /// <summary>What a recipe takes that names no revision.</summary>
+    /// <summary>The default for a recipe that names no revision.</summary>
     public const int Second = 2;
 
     /// <summary>Guards against a policy that cheats its judge: JSFT adds synthetic negatives, and drift ends a stage.</summary>

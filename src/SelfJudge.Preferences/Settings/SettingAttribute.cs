@@ -2,15 +2,15 @@ using System.Globalization;
 
 namespace SelfJudge.Preferences.Settings;
 
-/// <summary>What a setting means and which values it takes: the one place from which its check, its errors, its help and the JSON schema of
-/// recipes come.</summary>
+/// <summary>Declares a setting's meaning and allowed values. It is the single source of the setting's validation, error messages, help and
+/// JSON schema.</summary>
 /// <param name="meaning">In a sentence or two.</param>
 [AttributeUsage(AttributeTargets.Property)]
 public sealed class SettingAttribute(string meaning) : Attribute
 {
     public string Meaning => meaning;
 
-    /// <summary>The bounds of a number, or of each of a list of numbers. What is not finite is never allowed.</summary>
+    /// <summary>The bounds of a number, or of each number in a list. Non-finite values are never allowed.</summary>
     public double AtLeast { get; init; } = double.NegativeInfinity;
     public double MoreThan { get; init; } = double.NegativeInfinity;
     public double AtMost { get; init; } = double.PositiveInfinity;
@@ -19,7 +19,7 @@ public sealed class SettingAttribute(string meaning) : Attribute
     /// <summary>Whether 0 is allowed, whatever the bounds.</summary>
     public bool OrZero { get; init; }
 
-    /// <summary>Whether a file must have it.</summary>
+    /// <summary>Whether a file must give the setting.</summary>
     public bool IsRequired { get; init; }
 
     public bool Allows(double value) => double.IsFinite(value)

@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace SelfJudge.Preferences.Statistics;
 
-/// <summary>Recognizes the answers into which a policy falls when it cheats its judge.</summary>
+/// <summary>Detects the degenerate answers that a policy produces when it exploits its judge.</summary>
 public static partial class Degeneration
 {
     private const int CopiedRun = 5, FewestOwnWords = 5, LoopRun = 4;

@@ -1,11 +1,11 @@
 namespace SelfJudge.Preferences.Statistics;
 
-/// <summary>How far two orders of the same things agree.</summary>
+/// <summary>Measures the agreement of two rankings of the same items.</summary>
 public static class RankCorrelation
 {
     /// <summary>
-    /// Kendall's τ-b, from −1 to 1: (C − D) / √((C + D + T₁)(C + D + T₂)), with C pairs in the same order by both, D in opposite
-    /// ones, T₁ tied by the first alone and T₂ by the second alone. Null where either of them puts all on one level.
+    /// Kendall's τ-b, from −1 to 1: (C − D) / √((C + D + T₁)(C + D + T₂)), with C concordant pairs, D discordant ones, T₁ tied only in the
+    /// first ranking and T₂ only in the second. Null if either ranking ties all items.
     /// </summary>
     public static double? Kendall(IReadOnlyList<double> first, IReadOnlyList<double> second)
     {

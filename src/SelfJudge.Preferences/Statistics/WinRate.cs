@@ -14,8 +14,8 @@ public sealed record Estimate(double Mean, double Low, double High)
     public static Estimate OfFew(IReadOnlyCollection<double> values) =>
         Of(values, values.Count < 2 ? 0 : StudentT.InvCDF(0, 1, values.Count - 1, 0.975));
 
-    /// <summary>A share of independent trials, with Wilson's score interval: within [0, 1], and of some width even where all trials came
-    /// out alike.</summary>
+    /// <summary>A proportion of independent trials, with Wilson's score interval. The interval lies within [0, 1] and has a positive width
+    /// even if all trials had the same outcome.</summary>
     public static Estimate OfShare(double share, int trials)
     {
         var spread = Z * Z / trials;
@@ -25,9 +25,9 @@ public sealed record Estimate(double Mean, double Low, double High)
     }
 
     /// <summary>
-    /// The mean of values by seed and by prompt, the prompts the same for every seed. Its variance is that of the seeds' means
-    /// over the seeds, plus that of the prompts' means over the prompts; the interval is Student's, at the degrees of freedom of
-    /// Welch and Satterthwaite. One seed leaves the prompts alone, one value each the seeds.
+    /// The mean of values indexed by seed and prompt, with the same prompts for every seed. Its variance is the variance of the seed means
+    /// divided by their count, plus the same for the prompt means. The interval is Student's, with Welch-Satterthwaite degrees of freedom.
+    /// With one seed only the prompt term remains, and with one value per seed only the seed term.
     /// </summary>
     public static Estimate OfCrossed(IReadOnlyList<IReadOnlyList<double>> values)
     {

@@ -3,7 +3,7 @@ namespace SelfJudge.Preferences.Templates;
 /// <summary>A dialogue template that has a text for each kind of turn.</summary>
 /// <param name="SystemFormat">Opens the dialogue where there is a system message, with <c>{content}</c>.</param>
 /// <param name="UserFormat">A user's turn, with <c>{content}</c>.</param>
-/// <param name="AssistantOpening">What stands before the assistant's answer.</param>
+/// <param name="AssistantOpening">The text before the assistant's answer.</param>
 /// <param name="AssistantClosing">What follows an answer. Where it begins with a special token of the tokenizer, that token ends answers in
 /// place of the tokenizer's own end token.</param>
 /// <param name="SystemMessage">The message used where a dialogue brings none; null for no system turn at all.</param>
@@ -13,13 +13,13 @@ public sealed record DialogueTemplate(string Name, string SystemFormat, string U
     // Sequences begin as the tokenizer has them.
     public bool WritesBegin => false;
 
-    /// <summary>A user's turn right behind a system message, with <c>{content}</c>; null where it is like any other.</summary>
+    /// <summary>The format of a user turn directly after a system message, with <c>{content}</c>; null for the usual format.</summary>
     public string? UserAfterSystemFormat { get; init; }
 
-    /// <summary>What stands before an answer that is given, and is the answer's to begin with.</summary>
+    /// <summary>Text that precedes an existing answer and is learned as part of it, not of the prompt.</summary>
     public string AnswerOpening { get; init; } = "";
 
-    /// <summary>The built-in world's: one word before the question, one before the answer.</summary>
+    /// <summary>The built-in world's template: one word before the question, and one before the answer.</summary>
     public static DialogueTemplate World { get; } = new("world", "", "<user> {content}", " <assistant>", " ", null);
 
     /// <summary>The paper's (Table 12), with the system message of HH-Helpful (Table 13).</summary>
@@ -59,10 +59,10 @@ public sealed record DialogueTemplate(string Name, string SystemFormat, string U
     public static IReadOnlyList<DialogueTemplate> BuiltIn { get; } =
         [World, Paper, PaperUltraFeedback, Plain, Llama2Chat, Llama3, ChatMl, Zephyr];
 
-    /// <summary>The template that a model brings; the built-in world's for its words, and the paper's for a model without one.</summary>
+    /// <summary>Selects the model's own template; else the built-in world's for a model of that world, or the paper's.</summary>
     public const string Auto = "auto";
 
-    /// <param name="nameOrPath">A built-in template's name, or the path of a file: of Jinja where its name ends with .jinja, else see
+    /// <param name="nameOrPath">A built-in template's name, or the path of a file: Jinja if its name ends with .jinja, otherwise see
     /// <see cref="DialogueTemplateFile"/>.</param>
     /// <exception cref="ArgumentException">No template has that name, or the file is not one; the message says why.</exception>
     public static IDialogueTemplate ByName(string nameOrPath)
@@ -75,13 +75,13 @@ public sealed record DialogueTemplate(string Name, string SystemFormat, string U
             : throw new ArgumentException($"unknown dialogue template '{nameOrPath}'; known are {Known}");
     }
 
-    /// <summary>Whether it is the path of a file, and no template's name.</summary>
+    /// <summary>Whether the text is a file path and not the name of a built-in template.</summary>
     public static bool IsFile(string nameOrPath) => IsPath(nameOrPath) && BuiltIn.All(t => t.Name != nameOrPath);
 
-    /// <summary>A name as it is, a path made absolute: it may be read again from elsewhere.</summary>
+    /// <summary>Makes a path absolute, so that it can be read from another directory. A built-in name is unchanged.</summary>
     public static string Absolute(string nameOrPath) => IsFile(nameOrPath) ? Path.GetFullPath(nameOrPath) : nameOrPath;
 
-    /// <summary>What can be named.</summary>
+    /// <summary>The accepted template names, for error messages.</summary>
     public static string Known => $"{string.Join(", ", BuiltIn.Select(t => t.Name))}, or the path of a template file";
 
     private static bool IsJinja(string name) => Path.GetExtension(name).ToLowerInvariant() is ".jinja" or ".jinja2" or ".j2";

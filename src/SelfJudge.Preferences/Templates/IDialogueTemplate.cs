@@ -5,12 +5,12 @@ public interface IDialogueTemplate
 {
     string Name { get; }
 
-    /// <summary>Whether it writes the token that begins a sequence itself, where there is to be one.</summary>
+    /// <summary>Whether the template itself writes the begin-of-sequence token, if one is needed.</summary>
     bool WritesBegin { get; }
 
     /// <summary>
-    /// The text of a dialogue. Where the last turn is a user's, it ends where the model is to answer. Where it is the assistant's, what is
-    /// to be learned of the dialogue is marked: answers with the token that ends them.
+    /// Renders a dialogue. If the last turn is a user's, the text ends where the model should answer. If it is the assistant's, the parts
+    /// to be learned are marked: the answers and their end tokens.
     /// </summary>
     /// <exception cref="InvalidDataException">The template refuses the dialogue, or fails on it; the message names it.</exception>
     IReadOnlyList<TemplatePart> Render(IReadOnlyList<Turn> turns, TokenNames tokens);

@@ -5,12 +5,12 @@ using SelfJudge.ChatTemplates;
 namespace SelfJudge.Preferences.Templates;
 
 /// <summary>
-/// The Jinja template that a model brings (<c>chat_template</c>), rendered as transformers does it. What is learned of a dialogue it says
-/// itself, by <c>generation</c> blocks. Where it has none, an answer is what it adds to the prompt for it, up to the special token that
-/// ends it; and where it writes an earlier part of a dialogue anew when that goes on, the last answer alone is learned.
+/// A model's own Jinja template (<c>chat_template</c>), rendered as in transformers. Its <c>generation</c> blocks mark the text to be
+/// learned. Without them, an answer is the text that the template adds after the answer's prompt, up to the special token that ends it. If
+/// the template rewrites earlier turns as the dialogue grows, only the last answer is learned.
 /// </summary>
-/// <param name="name">What people are shown: where it comes from.</param>
-/// <exception cref="InvalidDataException">It is no such template; the message names it and the line.</exception>
+/// <param name="name">The display name, which says where the template comes from.</param>
+/// <exception cref="InvalidDataException">The source is not a valid template; the message names it and the line.</exception>
 public sealed partial class JinjaTemplate(string name, string source) : IDialogueTemplate
 {
     /// <summary>The variable by which templates switch thinking on and off.</summary>
@@ -25,10 +25,10 @@ public sealed partial class JinjaTemplate(string name, string source) : IDialogu
     // A begin token is in the template's text, or the model was taught without.
     public bool WritesBegin => true;
 
-    /// <summary>What the template knows by name besides the dialogue, such as <c>bos_token</c>.</summary>
+    /// <summary>The variables that the template gets besides the dialogue, such as <c>bos_token</c>.</summary>
     public IReadOnlyDictionary<string, string> Variables { get; init; } = new Dictionary<string, string>();
 
-    /// <summary>The time that it is told where it asks.</summary>
+    /// <summary>The time that the template gets when it asks for the current time.</summary>
     public DateTimeOffset Now { get; init; } = DateTimeOffset.UnixEpoch;
 
     /// <summary>Null leaves it to the template.</summary>
@@ -71,7 +71,7 @@ public sealed partial class JinjaTemplate(string name, string source) : IDialogu
     }
 
     /// <summary>The text of a template's file.</summary>
-    /// <exception cref="InvalidDataException">It is not in UTF-8, so its letters would be damaged.</exception>
+    /// <exception cref="InvalidDataException">The file is not UTF-8, so reading it would corrupt its characters.</exception>
     public static string ReadSource(string path)
     {
         try
@@ -86,7 +86,7 @@ public sealed partial class JinjaTemplate(string name, string source) : IDialogu
 
     public string ToJinja(TokenNames tokens, string? begin) => source;
 
-    /// <summary>The same template for a model.</summary>
+    /// <summary>A copy of the template with a model's variables and the given time.</summary>
     public JinjaTemplate For(IReadOnlyDictionary<string, string> variables, DateTimeOffset now) =>
         new(name, source) { Variables = variables, Now = now };
 

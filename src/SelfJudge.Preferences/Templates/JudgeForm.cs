@@ -13,7 +13,7 @@ public enum JudgeForm
     Probe,
 }
 
-/// <summary>What a pointwise judge is asked after the end of a response.</summary>
+/// <summary>The question that a pointwise judge is asked after a response.</summary>
 /// <param name="Yes">How the answer "yes" continues the question, with its leading space.</param>
 /// <param name="No">The same for "no".</param>
 public sealed record GradeQuestion(string Text, string Yes = " Yes", string No = " No");

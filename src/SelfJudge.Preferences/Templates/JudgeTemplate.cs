@@ -21,10 +21,10 @@ public sealed record JudgeTemplate
         ["assistant"] = ["{content}"]
     };
 
-    /// <param name="name">What recipes call it.</param>
+    /// <param name="name">The template's name in recipes.</param>
     /// <param name="format">The text with its placeholders, up to where the judge token follows.</param>
     /// <param name="principle">The principle that it judges by; null for an overall judgment.</param>
-    /// <exception cref="ArgumentException">A placeholder is missing or stands twice.</exception>
+    /// <exception cref="ArgumentException">A placeholder is missing or occurs twice.</exception>
     public JudgeTemplate(string name, string format, string? principle = null)
     {
         foreach (var placeholder in Required)
@@ -48,7 +48,7 @@ public sealed record JudgeTemplate
         Principle = principle;
     }
 
-    /// <summary>What follows a response that is graded; null if the template is pairwise.</summary>
+    /// <summary>The question that follows a graded response; null if the template is pairwise.</summary>
     public GradeQuestion? Question { get; }
 
     public JudgeForm Form => Question is null ? JudgeForm.Pairwise : JudgeForm.Pointwise;
@@ -57,10 +57,10 @@ public sealed record JudgeTemplate
     public string Format { get; }
     public string? Principle { get; }
 
-    /// <summary>How the context has a user's turn, with <c>{content}</c>.</summary>
+    /// <summary>The format of a user turn in the context, with <c>{content}</c>.</summary>
     public string UserLine { get; private init; } = "User: {content}";
 
-    /// <summary>How the context has a turn of the assistant, with <c>{content}</c>.</summary>
+    /// <summary>The format of an assistant turn in the context, with <c>{content}</c>.</summary>
     public string AssistantLine { get; private init; } = "Assistant: {content}";
 
     /// <summary>The two judge tokens' spellings.</summary>
@@ -107,7 +107,7 @@ public sealed record JudgeTemplate
     /// A built-in template, or one of a file whose name ends with .yaml: <c>name</c>, <c>text</c>, and, where wanted,
     /// <c>principle</c>, <c>user</c> and <c>assistant</c>, the lines of the context with <c>{content}</c>.
     /// </summary>
-    /// <exception cref="ArgumentException">No template has that name, or the file is none; the message names it.</exception>
+    /// <exception cref="ArgumentException">No template has that name, or the file is not a template; the message names it.</exception>
     public static JudgeTemplate ByName(string name) => IsFile(name) ? PointwiseTemplates.TryLoad(name) ?? Load(name)
         : FindBuiltIn(name) ?? throw new ArgumentException($"unknown judge template '{name}'; {Known}");
 
@@ -208,8 +208,8 @@ public sealed record JudgeTemplate
         : throw new ArgumentException($"judge template '{Name}' grades one response and cannot show a pair: name a pairwise template");
 
     /// <summary>
-    /// The prompt as a dialogue with the judge, for a model that brings a dialogue template of its own: system message, question, and the
-    /// words with which the answer begins. Null for a template that is a text as it stands.
+    /// The prompt as a dialogue, for a judge model with its own dialogue template: the system message, the question, and the opening words
+    /// of the answer. Null for a template that is plain text.
     /// </summary>
     public (string System, string Question, string Opening)? AsDialogue(string context, string responseA, string responseB)
     {
@@ -224,8 +224,8 @@ public sealed record JudgeTemplate
     public string Rationale(string aboutA, string aboutB) =>
         Kind == Style.World ? $"A {aboutA} B {aboutB}" : $"\nEvaluation of Response A: {aboutA}\nEvaluation of Response B: {aboutB}";
 
-    /// <summary>The judge's view of a dialogue: its turns as lines of <c>User: …</c> and <c>Assistant: …</c>, or as the template has them;
-    /// the bare prompt where the template is the world's, or asks for an instruction and there is but one turn.</summary>
+    /// <summary>The dialogue as the judge sees it: lines of <c>User: …</c> and <c>Assistant: …</c>, or in the template's own formats. It is
+    /// the bare prompt for the world's template, or if the template asks for an instruction and there is only one turn.</summary>
     public string Context(IReadOnlyList<Turn> turns)
     {
         var said = turns.Where(t => t.Role != Role.System).ToList();

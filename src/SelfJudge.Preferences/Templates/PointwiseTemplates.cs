@@ -42,7 +42,7 @@ public static class PointwiseTemplates
         return BuiltIn.FirstOrDefault(t => t.Name == name + Suffix || t.Name.Replace(Suffix, Rationale) == name)?.Name ?? name;
     }
 
-    /// <summary>Why some templates cannot judge together, or not in the form that is asked for; null if they can.</summary>
+    /// <summary>Explains why the templates cannot judge together, or not in the requested form; null if they can.</summary>
     /// <exception cref="ArgumentException">One of them does not exist.</exception>
     public static string? FindProblem(IReadOnlyList<string> names, JudgeForm? form)
     {

@@ -7,7 +7,7 @@ public enum Principle { Helpfulness, Honesty, InstructionFollowing, Truthfulness
 /// <summary>How principles are spelled.</summary>
 public static class Principles
 {
-    /// <summary>As data sets and judge templates spell it.</summary>
+    /// <summary>The principle's name in data sets and judge templates.</summary>
     public static string Name(this Principle principle) => principle switch
     {
         Principle.Helpfulness => "helpfulness",

@@ -6,9 +6,9 @@ public static class Roles
     private static readonly Dictionary<string, Role> Named = Enum.GetValues<Role>()
         .ToDictionary(r => r.ToString(), StringComparer.OrdinalIgnoreCase);
 
-    /// <summary>What there is, for messages.</summary>
+    /// <summary>The known role names, for error messages.</summary>
     public const string Known = "system, user or assistant";
 
-    /// <summary>The role of a name, in whatever case; null where there is none.</summary>
+    /// <summary>The role with the given name, ignoring case; null if there is none.</summary>
     public static Role? Find(string name) => Named.TryGetValue(name, out var role) ? role : null;
 }

@@ -1,8 +1,8 @@
 namespace SelfJudge.Preferences.Templates;
 
-/// <summary>A stretch of rendered text.</summary>
-/// <param name="IsControl">Whether it comes from the template. Only there do special tokens mean anything; in what a user or a model wrote,
-/// their spelling is text.</param>
+/// <summary>A span of rendered text.</summary>
+/// <param name="IsControl">Whether it comes from the template. Special tokens are recognised only in such parts; in what a user or a model
+/// wrote, they are plain text.</param>
 /// <param name="IsLearned">Whether a model is to learn it: what the assistant said, and the token that ends it.</param>
 public readonly record struct TemplatePart(string Text, bool IsControl, bool IsLearned = false)
 {

@@ -1,26 +1,26 @@
 namespace SelfJudge.Preferences.Templates;
 
-/// <summary>The marks between which a model thinks aloud before it answers.</summary>
-/// <param name="Label">What follows the opening mark as a part of it, without being the same token.</param>
+/// <summary>The markers that enclose a model's reasoning before its answer.</summary>
+/// <param name="Label">Text that follows the opening marker and belongs to it, but is a separate token.</param>
 public sealed record ThoughtMarks(string Opening, string Closing, string Label = "")
 {
-    /// <summary>Those of Qwen, SmolLM, OLMo and LFM.</summary>
+    /// <summary>The markers of Qwen, SmolLM, OLMo and LFM.</summary>
     public static ThoughtMarks Think { get; } = new("<think>", "</think>");
 
     private static ThoughtMarks[] Known { get; } = [Think, new("<|channel>", "<channel|>", "thought"), new("[THINK]", "[/THINK]")];
 
-    /// <summary>The marks that a chat template knows; null for a model that does not think aloud.</summary>
+    /// <summary>The markers that a chat template uses; null for a model that does not think aloud.</summary>
     public static ThoughtMarks? Of(IDialogueTemplate? template) =>
         (template as JinjaTemplate)?.ToJinja(TokenNames.None, null) is { } source
             ? Array.Find(Known, marks => source.Contains(marks.Closing, StringComparison.Ordinal)) : null;
 
-    /// <summary>Whether the template itself opens the thoughts of the answer to a dialogue.</summary>
+    /// <summary>Whether the template ends a dialogue's prompt with the opening marker, so the reply starts inside its thoughts.</summary>
     /// <exception cref="InvalidDataException">The template refuses the dialogue.</exception>
     public bool AreOpenAfter(IDialogueTemplate template, IReadOnlyList<Turn> turns) =>
         template.Render(turns, TokenNames.None) is [.., { IsControl: true } last]
             && last.Text.TrimEnd().EndsWith(Opening + Label, StringComparison.Ordinal);
 
-    /// <summary>What a reply says after its thoughts: empty if it never leaves them, and null if it has none.</summary>
+    /// <summary>The text of a reply after its thoughts: empty if the thoughts never end, and null if there are none.</summary>
     /// <param name="areOpen">Whether the reply begins within its thoughts.</param>
     public string? AnswerOf(string reply, bool areOpen) => Split(reply, areOpen)?.Answer;
 

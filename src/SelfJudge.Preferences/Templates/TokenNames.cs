@@ -8,8 +8,8 @@ public sealed class TokenNames
     private readonly string[] _longestFirst;
     private readonly SearchValues<string> _any;
 
-    /// <param name="names">All of them.</param>
-    /// <param name="end">The one that ends a text; empty where there is none.</param>
+    /// <param name="names">All special tokens.</param>
+    /// <param name="end">The end-of-text token; empty if there is none.</param>
     public TokenNames(IEnumerable<string> names, string end)
     {
         _longestFirst = [.. names.Where(n => n.Length > 0).OrderByDescending(n => n.Length)];
@@ -17,12 +17,12 @@ public sealed class TokenNames
         End = end;
     }
 
-    /// <summary>Those of no tokenizer.</summary>
+    /// <summary>An empty set of special tokens.</summary>
     public static TokenNames None { get; } = new([], "");
 
     public string End { get; }
 
-    /// <summary>The first in a text, from a place on; of several that begin there the longest. Null where there is none.</summary>
+    /// <summary>The first special token in a text from an index on, preferring the longest match; null if there is none.</summary>
     public (int At, string Name)? FindIn(string text, int from = 0)
     {
         var offset = text.AsSpan(from).IndexOfAny(_any);

@@ -16,20 +16,19 @@ public sealed record Match(int Round, int First, int Second, int Winner, Verdict
 }
 
 /// <summary>
-/// A single-elimination bracket (section 3.3): N − 1 matches in ⌈log₂ N⌉ rounds. The order of entry is shuffled by a
-/// seed; where a round has an odd count its last entrant goes on without a match, and stands first from then on, so that nobody has
-/// two byes. Playing a round returns a new bracket.
+/// A single-elimination bracket (section 3.3): N − 1 matches in ⌈log₂ N⌉ rounds. A seed shuffles the order of entry. In a round with an odd
+/// count, the last entrant gets a bye and moves to the front, so that nobody has two byes. Playing a round returns a new bracket.
 /// </summary>
 /// <param name="Standing">Completions still in, in bracket order.</param>
 /// <param name="Matches">What was played so far, in order.</param>
 public sealed record Bracket(IReadOnlyList<int> Seeding, IReadOnlyList<int> Standing, IReadOnlyList<Match> Matches, int Round)
 {
-    /// <summary>What shuffled the order of entry.</summary>
+    /// <summary>The seed that shuffled the order of entry.</summary>
     public ulong Seed { get; init; }
 
     /// <summary>
-    /// Pairs that no round put together, judged after the last one for the sake of preferences
-    /// (<see cref="TripletSelection.Unjudged"/>). They change nothing of who won.
+    /// Extra pairs that did not meet in any round, judged after the final to yield preferences (<see cref="TripletSelection.Unjudged"/>).
+    /// They do not change the champion.
     /// </summary>
     public IReadOnlyList<Match> Further { get; init; } = [];
 
@@ -54,7 +53,7 @@ public sealed record Bracket(IReadOnlyList<int> Seeding, IReadOnlyList<int> Stan
     /// <summary>The bracket after a round, given its verdicts in the order of <see cref="NextRound"/>. A tie sends the first on.</summary>
     public Bracket Play(IReadOnlyList<Verdict> verdicts) => Play(verdicts, Revisions.Latest);
 
-    /// <summary>The same by the rules of a revision: in the first, an entrant stays last after a bye.</summary>
+    /// <summary>Plays a round by the rules of a revision. In revision 1, an entrant stays last after a bye.</summary>
     public Bracket Play(IReadOnlyList<Verdict> verdicts, int revision)
     {
         var pairings = NextRound;

@@ -12,7 +12,7 @@ namespace SelfJudge.Preferences.Tournaments;
 /// its log-odds against the baseline (Liu et al. 2023), whatever mass the judge puts on other tokens. One without a verdict takes no part.
 /// </summary>
 /// <param name="Scores">The probability that each sample is better than the baseline; one half for the baseline itself.</param>
-/// <param name="Verdicts">Of all but the baseline, in order.</param>
+/// <param name="Verdicts">The verdicts of all samples but the baseline, in order.</param>
 /// <param name="OrdersAgree">Whether the judge said the same in both orders of the accepted one and of the rejected one, each against the
 /// baseline.</param>
 public sealed record RejectionSelection(int Accepted, int Rejected, IReadOnlyList<double> Scores, IReadOnlyList<Verdict> Verdicts,
@@ -21,7 +21,7 @@ public sealed record RejectionSelection(int Accepted, int Rejected, IReadOnlyLis
     // A judge that answers with a letter is certain, and infinite rewards cannot be compared.
     private const double SurestLogOdds = 30;
 
-    /// <summary>False where no verdict tells any sample from the baseline: then nothing is to be learned.</summary>
+    /// <summary>False if no verdict distinguishes any sample from the baseline, so there is nothing to learn.</summary>
     public bool IsPreference { get; init; } = true;
 
     /// <summary>The sample that the others are compared with.</summary>
@@ -31,7 +31,7 @@ public sealed record RejectionSelection(int Accepted, int Rejected, IReadOnlyLis
     public static RejectionSelection Of(IReadOnlyList<string> samples, int baseline, IReadOnlyList<Verdict> verdicts, double beta,
         ulong seed) => Of(samples, baseline, verdicts, beta, seed, Revisions.First);
 
-    /// <param name="verdicts">Of each sample but the baseline, in order, against the baseline.</param>
+    /// <param name="verdicts">The verdict of each other sample against the baseline, in order.</param>
     public static RejectionSelection Of(IReadOnlyList<string> samples, int baseline, IReadOnlyList<Verdict> verdicts, double beta,
         ulong seed, int revision = Revisions.Latest)
     {

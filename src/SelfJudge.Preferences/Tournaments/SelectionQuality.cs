@@ -3,21 +3,21 @@ using SelfJudge.Preferences.Statistics;
 namespace SelfJudge.Preferences.Tournaments;
 
 /// <summary>
-/// How well brackets choose among the completions of a prompt, where it is known what each is worth. Accuracy on held-out pairs says
-/// little of that (arXiv 2603.12520).
+/// How well brackets choose among the completions of a prompt, given each one's true score. Accuracy on held-out pairs predicts this poorly
+/// (arXiv 2603.12520).
 /// </summary>
 /// <param name="Recovery">
-/// (chosen − random) / (best − random): how much of what the best completion is worth above one drawn at random the champion has. 1 is
-/// a perfect choice, 0 a random one. Null where all are worth the same.
+/// (chosen − random) / (best − random): the champion's gain over a random completion, as a share of the best possible gain. 1 is a perfect
+/// choice, 0 a random one. Null if all true scores are equal.
 /// </param>
 /// <param name="RankCorrelation">
-/// Kendall's τ-b between how far a completion came and what it is worth; null where there is nothing to be ranked.
+/// Kendall's τ-b between the round that a completion reached and its true score; null if there is nothing to rank.
 /// </param>
-/// <param name="TieRate">Share of matches without a winner, those between identical completions among them; null without a match.</param>
+/// <param name="TieRate">The share of matches without a winner, including those of identical completions; null without a match.</param>
 public sealed record SelectionQuality(double? Recovery, double? RankCorrelation, double? TieRate)
 {
     /// <summary>Measures a decided bracket.</summary>
-    /// <param name="worth">Of every completion, by index.</param>
+    /// <param name="worth">The true score of each completion, by index.</param>
     public static SelectionQuality Of(Bracket bracket, IReadOnlyList<double> worth)
     {
         // The mean is what one drawn at random is worth on average.
@@ -31,7 +31,7 @@ public sealed record SelectionQuality(double? Recovery, double? RankCorrelation,
             bracket.Matches.Count == 0 ? null : bracket.Matches.Average(m => m.Verdict.Winner == 0 ? 1.0 : 0.0));
     }
 
-    /// <summary>The mean over prompts, of each figure over those that have it.</summary>
+    /// <summary>The mean of each figure over the prompts that have it.</summary>
     public static SelectionQuality Mean(IReadOnlyCollection<SelectionQuality> prompts) =>
         new(prompts.Average(p => p.Recovery), prompts.Average(p => p.RankCorrelation), prompts.Average(p => p.TieRate));
 }

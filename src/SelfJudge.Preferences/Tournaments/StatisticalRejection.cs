@@ -12,8 +12,8 @@ public static class StatisticalRejection
     /// Goes through the candidates in a random order, again and again; each is accepted with probability
     /// exp((r − r_max)/β), r_max the highest reward among those not yet accepted, until <paramref name="count"/> are.
     /// </summary>
-    /// <param name="rewards">Of the candidates, on whatever scale <paramref name="beta"/> is.</param>
-    /// <returns>Indices of the accepted, in the order of their acceptance; all where there are not more than
+    /// <param name="rewards">The candidates' rewards, on the same scale as <paramref name="beta"/>.</param>
+    /// <returns>The indices of the accepted candidates, in order of acceptance; all candidates if there are at most
     /// <paramref name="count"/>.</returns>
     public static IReadOnlyList<int> Accept(IReadOnlyList<double> rewards, double beta, int count, ulong seed)
     {

@@ -27,14 +27,14 @@ public enum TripletPattern
 
 /// <summary>One preference that a bracket yields.</summary>
 /// <param name="Match">
-/// Its place among the bracket's matches and, after them, the further ones: what makes it unique within a prompt.
+/// The index of its match, counting the bracket's matches first and then the further ones. It is unique within a prompt.
 /// </param>
 public readonly record struct Preference(int Match, int Chosen, int Rejected);
 
-/// <summary>From a played bracket to its preferences.</summary>
+/// <summary>Extracts preferences from a played bracket.</summary>
 public static class TripletSelection
 {
-    /// <summary>The preferences that a bracket of so many completions yields at most.</summary>
+    /// <summary>The maximum number of preferences from a bracket with the given number of completions.</summary>
     public static int MostOf(TripletPattern pattern, int completions) => pattern switch
     {
         TripletPattern.Final or TripletPattern.FirstLoser or TripletPattern.BestAgainstWorst => 1,
@@ -43,7 +43,7 @@ public static class TripletSelection
         _ => (int)Math.Ceiling(Math.Log2(completions)),
     };
 
-    /// <summary>The pairs that are judged beyond the matches of a bracket of so many completions, at most.</summary>
+    /// <summary>The maximum number of pairs judged in addition to the matches of a bracket of the given size.</summary>
     public static int MostUnjudged(TripletPattern pattern, int completions)
     {
         // Where the count is even the champion beat one of them itself, where it is odd it may have had the bye.
@@ -57,8 +57,8 @@ public static class TripletSelection
     }
 
     /// <summary>
-    /// The pairs, champion first, that a pattern takes and no match of the decided bracket has judged:
-    /// <see cref="Bracket.PlayFurther"/> takes their verdicts.
+    /// The pairs, champion first, that a pattern needs and that no match of the decided bracket has judged. Pass their verdicts to
+    /// <see cref="Bracket.PlayFurther"/>.
     /// </summary>
     public static IReadOnlyList<Pairing> Unjudged(Bracket bracket, TripletPattern pattern) =>
         [.. Opponents(bracket, pattern).Where(l => MatchOf(bracket, l) is null).Select(l => new Pairing(bracket.Champion, l))];
@@ -69,7 +69,7 @@ public static class TripletSelection
     /// </summary>
     /// <param name="requireAgreement">Matches whose two orders disagree yield none either.</param>
     /// <returns>The preferences, and how many matches yield none because their orders disagree.</returns>
-    /// <exception cref="ArgumentException">What <see cref="Unjudged"/> names has not been judged.</exception>
+    /// <exception cref="ArgumentException">A pair listed by <see cref="Unjudged"/> has not been judged.</exception>
     public static (IReadOnlyList<Preference> Preferences, int Inconsistent) From(
         Bracket bracket, TripletPattern pattern, bool requireAgreement = false)
     {

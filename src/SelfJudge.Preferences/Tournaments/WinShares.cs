@@ -18,7 +18,7 @@ public enum ComparisonStrategy
 /// <summary>A completion's reward by comparison: the share of its matches that it won.</summary>
 public static class WinShares
 {
-    /// <summary>How many matches a strategy makes of so many completions.</summary>
+    /// <summary>The number of matches that a strategy plays among the given number of completions.</summary>
     public static int Matches(ComparisonStrategy strategy, int completions) => strategy switch
     {
         ComparisonStrategy.AllPairs => completions * (completions - 1) / 2,
@@ -26,7 +26,7 @@ public static class WinShares
         _ => completions - 1,
     };
 
-    /// <summary>The pairs of a strategy that knows them all beforehand, which a bracket does not.</summary>
+    /// <summary>The pairs of a strategy whose pairs are known in advance, which excludes the bracket.</summary>
     public static IReadOnlyList<Pairing> Pairings(ComparisonStrategy strategy, int completions) => strategy switch
     {
         ComparisonStrategy.AllPairs => [.. from i in Enumerable.Range(0, completions)

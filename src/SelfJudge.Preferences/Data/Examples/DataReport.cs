@@ -1,10 +1,10 @@
 namespace SelfJudge.Preferences.Data;
 
 /// <summary>Rows left out for one reason.</summary>
-/// <param name="Places">The first of them, as file:line.</param>
+/// <param name="Places">The locations of the first such rows, as file:line.</param>
 public sealed record SkippedRows(int Count, IReadOnlyList<string> Places);
 
-/// <summary>What became of every row of a data set: read = kept + Σ skipped.</summary>
+/// <summary>Accounts for every row of a data set: read = kept + Σ skipped.</summary>
 public sealed class DataReport
 {
     private const int PlacesKept = 20, ProblemsKept = 20, ProblemsOfAKind = 5;
@@ -25,14 +25,14 @@ public sealed class DataReport
     /// <summary>The skipped rows that could not be understood at all.</summary>
     public int Malformed { get; private set; }
 
-    /// <summary>By reason.</summary>
+    /// <summary>The skipped rows, grouped by reason.</summary>
     public IReadOnlyDictionary<string, SkippedRows> Skipped =>
         _skipped.ToDictionary(s => s.Key, s => new SkippedRows(s.Value.Count, s.Value.Places));
 
-    /// <summary>Why rows are malformed, as file:line: why; the first of them, and of one reason not more than five.</summary>
+    /// <summary>The first errors of malformed rows, as "file:line: reason", with at most five per reason.</summary>
     public IReadOnlyList<string> Problems => [.. _problems.Select(p => $"{p.Place}: {p.Problem}")];
 
-    /// <summary>What was read otherwise than it stands, or not at all: each once, with where it was first met.</summary>
+    /// <summary>Notes on data that was reinterpreted or ignored. Each appears once, with its first location.</summary>
     public IReadOnlyList<string> Notes => [.. _notes.Select(n => $"{n.Value}: {n.Key}")];
 
     internal void Note(string what, string place)
@@ -68,7 +68,7 @@ public sealed class DataReport
             _problems.Add((place, problem));
     }
 
-    /// <exception cref="DataException">More than this share of the rows is malformed; the message has a row of each of the first
+    /// <exception cref="DataException">The share of malformed rows exceeds the limit; the message shows one row for each of the first
     /// reasons.</exception>
     public void Check(double maxMalformed)
     {

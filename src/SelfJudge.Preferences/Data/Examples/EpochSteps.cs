@@ -4,7 +4,7 @@ using SelfJudge.Preferences.Templates;
 
 namespace SelfJudge.Preferences.Data;
 
-/// <summary>Epochs as steps, once the data is known.</summary>
+/// <summary>Converts epochs to steps once the size of the data is known.</summary>
 public static class EpochSteps
 {
     /// <summary>The recipe with every stage's epochs turned into steps: ⌈epochs · examples / examples per step⌉.</summary>

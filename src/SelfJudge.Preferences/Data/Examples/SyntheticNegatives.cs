@@ -4,7 +4,7 @@ using SelfJudge.Preferences.Statistics;
 
 namespace SelfJudge.Preferences.Data;
 
-/// <summary>The kinds of answer that are bad without anybody saying so.</summary>
+/// <summary>The kinds of answer that are known to be bad without a label.</summary>
 public enum NegativeKind { Echo, Foreign, Empty, Cut, Loop }
 
 /// <summary>An answer that is worse than a pair's chosen one.</summary>
@@ -15,8 +15,8 @@ public sealed record SyntheticNegative(NegativeKind Kind, string Text)
 }
 
 /// <summary>
-/// Makes bad answers for a judge to learn from. Preference data hardly holds any of these, so a judge would not mind them, and a policy
-/// that is trained against that judge would find them.
+/// Makes bad answers for a judge to learn from. Preference data rarely contains such answers, so a judge would not penalize them, and a
+/// policy trained against that judge would exploit this.
 /// </summary>
 public static partial class SyntheticNegatives
 {

@@ -5,16 +5,15 @@ using SelfJudge.Preferences.Templates;
 namespace SelfJudge.Preferences.Data;
 
 /// <summary>A prompt with a preferred and a less preferred response.</summary>
-/// <param name="ChosenRationale">What a rationale says of the chosen response, where the data has rationales.</param>
-/// <param name="RejectedRationale">What it says of the rejected one.</param>
+/// <param name="ChosenRationale">The rationale for the chosen response, if the data has rationales.</param>
+/// <param name="RejectedRationale">The rationale for the rejected response.</param>
 /// <param name="Principle">The principle by which it was labelled; null for an overall judgment.</param>
-/// <param name="PolicySystem">The system message under which the chosen response was made: of the policy's example only, never of a
+/// <param name="PolicySystem">The system message that produced the chosen response. Only the policy's example uses it, never a
 /// judgment.</param>
 public sealed record PreferenceExample(IReadOnlyList<Turn> Prompt, string Chosen, string Rejected, string? ChosenRationale = null,
     string? RejectedRationale = null, string? Principle = null, string? PolicySystem = null)
 {
-    /// <summary>Whether it is an answer that was compared with none: <see cref="Rejected"/> is empty, and only the policy learns
-    /// it.</summary>
+    /// <summary>Whether this is a single answer, not a pair: <see cref="Rejected"/> is empty, and only the policy learns it.</summary>
     public bool IsAnswer { get; init; }
 
     /// <summary>The chosen answer as <see cref="Turn.ToolJson"/>, if it calls tools.</summary>
@@ -23,26 +22,26 @@ public sealed record PreferenceExample(IReadOnlyList<Turn> Prompt, string Chosen
     internal string? RejectedCalls { get; init; }
 }
 
-/// <summary>What a run learns from.</summary>
+/// <summary>The training data of a run.</summary>
 public abstract class TrainingData
 {
     /// <summary>The static preference pairs, labelled overall.</summary>
     public abstract IReadOnlyList<PreferenceExample> Pairs { get; }
 
-    /// <summary>What the policy learns to answer from: the pairs, and answers that were compared with none.</summary>
+    /// <summary>The policy's supervised examples: the pairs and the single answers.</summary>
     public virtual IReadOnlyList<PreferenceExample> Answers => Pairs;
 
-    /// <summary>The principles that the data has labels of.</summary>
+    /// <summary>The principles for which the data has labels.</summary>
     public abstract IReadOnlyCollection<string> Principles { get; }
 
-    /// <summary>The pairs that a judge template of a principle learns: labelled by that principle, or the overall ones where it is null;
-    /// empty where the data has none of it.</summary>
+    /// <summary>The pairs labelled by a principle, for its judge template; the overall pairs if the principle is null. Empty if the data
+    /// has no such labels.</summary>
     public abstract IReadOnlyList<PreferenceExample> PairsFor(string? principle);
 
     internal virtual bool HasOnlyPrompts => false;
 
     /// <summary>Checks that the data has what a recipe's stages learn from.</summary>
-    /// <exception cref="DataException">It has not; the message names stage and judge template.</exception>
+    /// <exception cref="DataException">Some data is missing; the message names the stage and the judge template.</exception>
     public void Check(Recipe recipe)
     {
         foreach (var stage in recipe.Stages)
@@ -76,8 +75,8 @@ public abstract class TrainingData
         }
     }
 
-    /// <summary>The pairs that a template's judge examples are made of. With rationales, pairs that have none are left out, where others
-    /// have one (Table 18).</summary>
+    /// <summary>The pairs from which a template's judge examples are built. When rationales are requested and some pairs have them, the
+    /// other pairs are left out (Table 18).</summary>
     public IReadOnlyList<PreferenceExample> JudgePairs(JudgeTemplate template, bool rationale)
     {
         var pairs = PairsFor(template.Principle);
@@ -85,7 +84,7 @@ public abstract class TrainingData
         return explained.Count == 0 ? pairs : new IndexedList<PreferenceExample>(i => pairs[i], explained);
     }
 
-    /// <summary>How many prompts there are before they come again; null where they have no end.</summary>
+    /// <summary>The number of prompts before the sequence repeats; null if there is no limit.</summary>
     public virtual int? PromptCount => null;
 
     /// <summary>Pairs over prompts that training never sees, to measure the judge with; empty where there are none.</summary>
@@ -100,7 +99,7 @@ public abstract class TrainingData
     /// <summary>The n-th prompt of the endless sequence that on-policy stages sample.</summary>
     public abstract IReadOnlyList<Turn> Prompt(long n);
 
-    /// <summary>The prompt that a step of an on-policy stage, the first being 1, samples at a place from 0.</summary>
+    /// <summary>The prompt that an on-policy stage samples at a step (from 1) and a position in that step (from 0).</summary>
     public IReadOnlyList<Turn> PromptOf(StageRecipe stage, int step, int place) => Prompt((long)(step - 1) * stage.Prompts + place);
 
     private static bool HasRationales(PreferenceExample pair) => pair is { ChosenRationale: not null, RejectedRationale: not null };
