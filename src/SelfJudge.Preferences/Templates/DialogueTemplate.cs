@@ -62,8 +62,8 @@ public sealed record DialogueTemplate(string Name, string SystemFormat, string U
     /// <summary>Selects the model's own template; else the built-in world's for a model of that world, or the paper's.</summary>
     public const string Auto = "auto";
 
-    /// <param name="nameOrPath">A built-in template's name, or the path of a file: Jinja if its name ends with .jinja, otherwise see
-    /// <see cref="DialogueTemplateFile"/>.</param>
+    /// <param name="nameOrPath">A built-in template's name, or the path of a file: Jinja if its name ends with .jinja, .jinja2 or .j2,
+    /// otherwise see <see cref="DialogueTemplateFile"/>.</param>
     /// <exception cref="ArgumentException">No template has that name, or the file is not one; the message says why.</exception>
     public static IDialogueTemplate ByName(string nameOrPath)
     {

@@ -60,7 +60,8 @@ internal sealed class StageJudge(StageContext context, ChatJudges judges, PhaseM
         if (Recipe.ProbeReader is not { } named)
             return;
         var reader = await JudgeCatalog.Open(JudgeCatalog.Of(named, runId, Recipe, context.Folder), context.Host, judges, Recipe);
-        _learner = await Task.Run(() => new ProbeLearner(new ProbeReader(context.Host, reader), Recipe, context.Folder, phase));
+        _learner = await Task.Run<IJudgeLearner>(() =>
+            new ProbeLearner(new ProbeReader(context.Host, reader), Recipe, context.Folder, phase));
         if (_learner.Restore() && Stage.Teacher is null)
             return;
         await _learner.ReadData(await Task.Run(PairsOfProbe));
