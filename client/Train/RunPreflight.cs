@@ -21,8 +21,8 @@ internal static partial class RunPreflight
     {
         if (named != "smoke" && !settings.Any(RevisionKey().IsMatch)
             && !RevisionKey().IsMatch(File.ReadAllText(ShippedRecipes.Named(named))))
-            Console.WriteLine($"revision {Revisions.Second}, as the recipe names none: --set revision={Revisions.First} repeats a result of "
-                + $"version 0.1.0, revision={Revisions.Latest} takes the newest rules");
+            Console.WriteLine($"revision {Revisions.Second}, as the recipe names none: --set revision={Revisions.First} repeats a result "
+                + $"of version 0.1.0, revision={Revisions.Latest} takes the newest rules");
     }
 
     /// <summary>This process's device, for the planner. The memory of a GPU is not known.</summary>
