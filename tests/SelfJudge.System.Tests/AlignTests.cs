@@ -44,7 +44,7 @@ public sealed class AlignTests : IDisposable
             .. SmallRun.Set("stages.Self-Judge.steps=2", "sampling.max_new_tokens=6", "evaluation.prompts=2")]));
     }
 
-    [Fact(Explicit = true)]
+    [Fact(Explicit = true), Trait("Tier", "Release")]
     public async Task A_planned_run_hands_over_a_model_that_remembers_its_form()
     {
         // All sizes are given, so that nothing depends on this machine's speed.

@@ -41,7 +41,7 @@ public sealed class OutageTests(UninterruptedRun uninterrupted) : IDisposable
         }
     }
 
-    [Fact(Explicit = true)]
+    [Fact(Explicit = true), Trait("Tier", "Release")]
     public async Task Silos_say_in_a_sentence_that_their_redis_hangs_and_a_run_loses_nothing()
     {
         await using var redis = await Redis.Start(_folder);
@@ -99,7 +99,7 @@ public sealed class OutageTests(UninterruptedRun uninterrupted) : IDisposable
         }
     }
 
-    [Fact(Explicit = true)]
+    [Fact(Explicit = true), Trait("Tier", "Release")]
     public async Task All_silos_are_replaced_one_after_another_under_a_run()
     {
         await using var redis = await Redis.Start(_folder);

@@ -153,7 +153,7 @@ public sealed class ProbeTests : IDisposable
         Assert.NotNull(step["completions/relevance"]);
     }
 
-    [Theory(Explicit = true)]
+    [Theory(Explicit = true), Trait("Tier", "Release")]
     [InlineData(20_000, "the probe")]
     [InlineData(1, "JSFT, which did better than the probe")]
     public async Task With_many_pairs_a_judge_is_taught_too_and_held_out_pairs_decide(int ofProbe, string judge)

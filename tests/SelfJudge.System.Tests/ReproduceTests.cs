@@ -15,7 +15,7 @@ public sealed class ReproduceTests : IDisposable
     private Task<Ended> Reproduce(params string[] what) =>
         _folder.Client(["reproduce", .. what, "--quick", "--out", Out, "--set", "data.world_pairs=2000"]);
 
-    [Fact(Explicit = true)]
+    [Fact(Explicit = true), Trait("Tier", "Release")]
     public async Task A_table_is_run_once_and_further_tables_use_what_is_finished()
     {
         var first = await Reproduce("--table", "4", "--seeds", "2");

@@ -44,7 +44,7 @@ public sealed class ScoreTests : IDisposable
         Assert.Contains("holds no tokenizer", text.Errors);
     }
 
-    [Theory(Explicit = true)]
+    [Theory(Explicit = true), Trait("Tier", "Release")]
     [InlineData("llama", HhRows.Own)]
     [InlineData("shared/stories260k", HhRows.Published)]
     public async Task Twenty_rows_of_hh_have_the_log_probabilities_of_a_direct_computation(string checkpoint, string data)

@@ -65,7 +65,7 @@ public sealed class UnsharedFoldersTests(UninterruptedRun uninterrupted) : IDisp
         await SmallRun.AssertSame(await uninterrupted.Folder, Run);
     }
 
-    [Fact(Explicit = true)]
+    [Fact(Explicit = true), Trait("Tier", "Release")]
     public async Task A_run_is_made_where_its_data_are_seen_and_goes_on_there_when_that_silo_dies()
     {
         var data = Directory.CreateDirectory(_folder["data"]).FullName;

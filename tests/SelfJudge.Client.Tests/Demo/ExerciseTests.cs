@@ -52,7 +52,7 @@ public sealed class ExerciseTests
         Maker(ExerciseSplit.Train).Make(500, 1),
         e => e.Rejected == $"\"{e.Chosen}\"" && e.Question.Instructions.All(i => i.Kind != "startend:quotation"));
 
-    [Fact(Explicit = true)]
+    [Fact(Explicit = true), Trait("Tier", "Release")]
     public void No_pattern_is_left_in_a_prompt() =>
         Assert.All(Maker(ExerciseSplit.Test).Make(2000, 1), e => Assert.DoesNotMatch("[|@]", e.Question.Prompt));
 

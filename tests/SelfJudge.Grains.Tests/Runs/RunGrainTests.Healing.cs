@@ -67,7 +67,7 @@ public sealed partial class RunGrainTests
     }
 
     /// <summary>As while a cluster's silos are replaced one after another; what interrupts it without them is its own fault.</summary>
-    [Theory(Explicit = true)]
+    [Theory(Explicit = true), Trait("Tier", "Release")]
     [InlineData(TestSilos.Silo, RunState.Completed)]
     [InlineData(null, RunState.Failed)]
     public async Task An_evaluation_that_is_interrupted_for_minutes_goes_on_as_long_as_silos_leave(string? leaving, RunState end)

@@ -30,7 +30,7 @@ public sealed class PublishedModelTests : GgufTests
         Modeling.Decoders.Architecture.All.Select(family => family.ModelType).Where(type => GgufFamily.Find(type) is not null).Order(),
         PublishedModel.All.Select(model => $"{model.Value!["config"]!["model_type"]}").Distinct().Order());
 
-    [Theory(Explicit = true)]
+    [Theory(Explicit = true), Trait("Tier", "Release")]
     [MemberData(nameof(Names))]
     public async Task A_model_learns_and_what_is_written_loses_nothing(string name)
     {
