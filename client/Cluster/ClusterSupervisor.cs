@@ -79,10 +79,13 @@ internal sealed class ClusterSupervisor(ClusterLayout layout) : IAsyncDisposable
         var known = _members.Find(member => member.Silo.Name == request.Name);
         if (request.IsLeaving && known is { Removal: null })
             known.Removal = _removing = Remove(known, _removing);
-        else if (!request.IsLeaving && known is null)
-            Add(request);
+        else if (!request.IsLeaving)
+            Add(request with { Name = FreeName() });
         Publish();
     }
+
+    private string FreeName() => Enumerable.Range(0, _members.Count + 1).Select(number => $"host-{number}")
+        .Except(_members.Select(member => member.Silo.Name)).First();
 
     private Member Add(LocalSilo silo)
     {

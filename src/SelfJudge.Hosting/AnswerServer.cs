@@ -7,7 +7,6 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
-using Microsoft.Extensions.Logging;
 using OpenTelemetry.Metrics;
 using SelfJudge.Abstractions;
 using SelfJudge.Answering.Answers;
@@ -41,8 +40,7 @@ internal sealed class AnswerServer : IAsyncDisposable
             kestrel.AddServerHeader = false;
             kestrel.Listen(listen);
         });
-        builder.Logging.AddSimpleConsole().AddFilter((category, level) => level >= LogLevel.Error
-            && category == builder.Environment.ApplicationName);
+        builder.Logging.AddFailedRequests();
         // Without a key, a stranger's site could have a browser ask for it, by a name of its own that leads here.
         builder.Services.AddHostFiltering(filter => filter.AllowedHosts = key is null ? PageAccess.NamesOf(listen.Address) : ["*"]);
         builder.Services.Configure<HostOptions>(host => host.ShutdownTimeout = DrainTime);

@@ -2,7 +2,6 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
-using Microsoft.Extensions.Logging;
 using SelfJudge.Runs.Folders;
 
 namespace SelfJudge.Hosting;
@@ -29,7 +28,7 @@ public sealed class PagesServer : IAsyncDisposable
             var options = new ServerOptions { HttpPort = tried < PortsTried && port + tried <= ushort.MaxValue ? port + tried : 0 };
             var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
             PageAccess.Configure(builder, options with { Advertise = options.Listen });
-            builder.Logging.ClearProviders();
+            builder.Logging.AddFailedRequests();
             builder.Services.AddRoutingCore().AddSingleton(time).AddSingleton<IHostLifetime, SelfJudgeServer.OwnersLifetime>()
                 .AddSingleton(new RunCatalog(() => folders.SelectMany(folder => KnownRuns.Below(folder)).Concat(KnownRuns.Noted())));
             var app = builder.Build();

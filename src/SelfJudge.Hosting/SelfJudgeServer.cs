@@ -92,6 +92,8 @@ public sealed class SelfJudgeServer : IAsyncDisposable
                 .ClearProviders().Services.AddSingleton<ILoggerProvider>(s => new StartLogFilter(
                     new OutageLogFilter(ActivatorUtilities.CreateInstance<ConsoleLoggerProvider>(s), () => storeWatch),
                     s.GetRequiredService<TimeProvider>()));
+        if (!options.IsEmbedded)
+            builder.Services.AddHostedService<NotesLog>();
         if (options.ModelHost is { } modelHost)
         {
             builder.Services.AddSingleton(s => new ModelHost(modelHost, s.GetRequiredService<TimeProvider>()));

@@ -120,6 +120,14 @@ public sealed class LocalClusterTests : IAsyncDisposable
     }
 
     [Fact(Explicit = true)]
+    public async Task Two_hosts_that_are_added_at_once_get_a_name_each()
+    {
+        await Succeed("cluster", "up", "--silos", "1", "--detach", "--port", "0");
+        var said = await Task.WhenAll(Succeed("cluster", "add"), Succeed("cluster", "add"));
+        Assert.Equal(["host-1", "host-2"], said.Select(line => line.Split(' ')[0]).Order());
+    }
+
+    [Fact(Explicit = true)]
     public async Task With_Redis_the_silos_end_when_their_supervisor_is_killed()
     {
         await using var redis = await Redis.Start(_folder);

@@ -26,5 +26,5 @@ internal sealed class OwnModels(IEnumerable<ModelReference> models) : IModelOwne
         _files.GetOrAdd(Own(folder), f => new Lazy<Task<ModelFiles>>(() => Task.Run(() => ModelFiles.Of(f)))).Value;
 
     private string Own(string folder) =>
-        _folders.Contains(folder) ? folder : throw new UnauthorizedAccessException($"{folder} is no model that this console asks about");
+        _folders.Contains(folder) ? folder : throw new ForbiddenException($"{folder} is no model that this console asks about");
 }

@@ -45,9 +45,9 @@ public sealed class CallerGrain([PersistentState("caller")] IPersistentState<Cal
         if (!mine.ContainsKey(run))
         {
             if (await IsUnderWay(run))
-                throw new UnauthorizedAccessException($"run {run} is under way, and somebody else has begun it");
+                throw new ForbiddenException($"run {run} is under way, and somebody else has begun it");
             if (mine.Count >= quota.Runs)
-                throw new UnauthorizedAccessException($"{this.GetPrimaryKeyString()} has reached the limit of {quota.Runs} concurrent "
+                throw new ForbiddenException($"{this.GetPrimaryKeyString()} has reached the limit of {quota.Runs} concurrent "
                     + $"runs: {string.Join(", ", mine.Keys)}");
             if (quota.Prompts is { } most)
             {
@@ -55,7 +55,7 @@ public sealed class CallerGrain([PersistentState("caller")] IPersistentState<Cal
                 var wanted = mine.Values.Sum() + (prompts
                     ?? throw new RecipeException($"recipe: evaluation.prompts: must be 1 or more, since {told}"));
                 if (wanted > most)
-                    throw new UnauthorizedAccessException($"{told}, and with this run would have {wanted}");
+                    throw new ForbiddenException($"{told}, and with this run would have {wanted}");
             }
         }
         // Write the owner first: a run must not be under way without an owner who can cancel it.

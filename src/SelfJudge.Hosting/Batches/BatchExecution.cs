@@ -8,6 +8,10 @@ namespace SelfJudge.Hosting;
 /// <summary>How many of a batch's first prompts have results, and how many of those are errors.</summary>
 internal sealed record BatchProgress(int Done, int Failed);
 
+/// <summary>Names the prompt at which a batch failed.</summary>
+internal sealed class PromptFailedException(int index, Exception cause)
+    : Exception($"prompt {index} failed: {cause.Message}", cause);
+
 /// <summary>Turns the lines of a batch's input into results.</summary>
 internal interface IBatchWork : IDisposable
 {
@@ -66,16 +70,12 @@ internal sealed class BatchExecution(string id, string input, BatchPlan plan, Ba
                 Awaited = "waiting for a model host to leave";
                 await Task.Delay(Pause, time, cancellation);
             }
-            catch (Exception e) when (IsPassing(e) || cancellation.IsCancellationRequested)
+            catch (Exception e) when (Failures.Classify(e).IsTransient || cancellation.IsCancellationRequested)
             {
                 Awaited = e is NoModelHostException ? "waiting for a model host" : "waiting for the cluster's silos and store to answer";
                 await Task.Delay(Pause, time, cancellation);
             }
     }
-
-    /// <summary>Whether a failure is the cluster's, and not a prompt's.</summary>
-    public static bool IsPassing(Exception e) => e is NoModelHostException or OrleansException or TimeoutException
-        or Modeling.Hosting.UnknownModelException or Modeling.Hosting.HostBusyException or System.Data.Common.DbException;
 
     // False if it was paused. The prompts that had begun are finished in either case.
     private async Task<bool> AnswerRest(CancellationToken cancellation)
@@ -100,9 +100,9 @@ internal sealed class BatchExecution(string id, string input, BatchPlan plan, Ba
         {
             result = await work.Answer(index, line, cancellation);
         }
-        catch (Exception e) when (e is not OperationCanceledException && !IsPassing(e))
+        catch (Exception e) when (e is not OperationCanceledException && !Failures.Classify(e).IsTransient)
         {
-            throw new UserError($"prompt {index} failed: {e.Message}");
+            throw new PromptFailedException(index, e);
         }
         _answered.Add(0);
         result.Timeline = result.Timeline is { } spans ? [.. Explained(spans, index)] : null;

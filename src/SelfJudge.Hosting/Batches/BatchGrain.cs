@@ -2,7 +2,6 @@ using System.Text.Json;
 using Microsoft.Extensions.Logging;
 using Orleans.Concurrency;
 using SelfJudge.Abstractions;
-using SelfJudge.Answering;
 using SelfJudge.Answering.Answers;
 using SelfJudge.Grains.Monitoring;
 using SelfJudge.Grains.Runs;
@@ -30,7 +29,7 @@ internal sealed partial class BatchGrain([PersistentState("batch")] IPersistentS
 
     private string Id => this.GetPrimaryKeyString();
     private BatchState Batch => state.State;
-    private BatchRequest Request => Batch.Request ?? throw new KeyNotFoundException($"there is no batch {Id}");
+    private BatchRequest Request => Batch.Request ?? throw new NotFoundException($"there is no batch {Id}");
     private BatchPlan Plan => field ??= BatchPlan.FromJson(Request.Plan);
     private AnswerTally Tally => field ??= JsonSerializer.Deserialize<AnswerTally>(Batch.Tally ?? "{}")!;
 
@@ -103,7 +102,7 @@ internal sealed partial class BatchGrain([PersistentState("batch")] IPersistentS
     {
         var input = Request.Input;
         if (Batch.State is RunState.Running or RunState.Cancelling)
-            throw new IOException($"batch {Id} is under way: cancel it first");
+            throw new RefusedException($"batch {Id} is under way: cancel it first");
         // Results beyond those that are counted may have been stored too.
         foreach (var some in Enumerable.Range(0, Math.Min(input.Lines, Batch.Done + BatchExecution.AtOnce)).Chunk(BatchExecution.AtOnce))
             await Task.WhenAll(some.Select(index => records.Remove(Id, index)));
@@ -170,7 +169,7 @@ internal sealed partial class BatchGrain([PersistentState("batch")] IPersistentS
         _execution = null;
         execution.Dispose();
         var failure = running.Exception?.InnerException;
-        if (failure is not (null or UserError or IOException))
+        if (failure is not null && Failures.Classify(failure).IsUnexpected)
             LogFailed(failure, Id);
         await End(running.Status switch
         {

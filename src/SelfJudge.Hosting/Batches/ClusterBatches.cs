@@ -1,3 +1,4 @@
+using SelfJudge.Abstractions;
 using SelfJudge.Answering;
 using SelfJudge.Answering.Answers;
 using SelfJudge.Answering.Models;
@@ -56,14 +57,14 @@ internal static class ClusterBatches
         JobIds.IsBatch(id) ? grains.GetGrain<IBatchGrain>(id).GetStatus() : Task.FromResult<BatchStatus?>(null);
 
     /// <summary>The results from a place on, in the order of the input, up to those that the status counts.</summary>
-    /// <exception cref="FileNotFoundException">The batch is deleted meanwhile.</exception>
+    /// <exception cref="NotFoundException">The batch is deleted meanwhile.</exception>
     public static async IAsyncEnumerable<StoredLines> ResultsOf(this IGrainFactory grains, BatchStatus batch, int from = 0)
     {
         while (from < batch.Done)
         {
             var results = await grains.GetGrain<IBatchGrain>(batch.Id).Results(from, Math.Min(ResultsAtOnce, batch.Done - from));
             if (results.Length == 0)
-                throw new FileNotFoundException($"batch {batch.Id} has been deleted");
+                throw new NotFoundException($"batch {batch.Id} has been deleted");
             foreach (var result in results)
                 yield return result;
             from += results.Length;

@@ -42,7 +42,7 @@ internal sealed class RecordStore(IServiceProvider services)
     /// <summary>Writes a record unless another writer was first. Returns the record that stands.</summary>
     public async Task<StoredLines> Add(string owner, int number, StoredLines record) =>
         await (_table?.Add(owner, number, _serializer.SerializeToArray(record)) ?? AddAsState(owner, number, record)) ? record
-            : await Read(owner, number) ?? throw new IOException($"{owner} has been deleted");
+            : await Read(owner, number) ?? throw new RefusedException($"{owner} has been deleted");
 
     private async Task<bool> AddAsState(string owner, int number, StoredLines record)
     {

@@ -47,7 +47,7 @@ internal sealed class RequestWork(string batch, BatchPlan plan, IGrainFactory gr
             await http.Response.BodyWriter.FlushAsync(cancellation);
             return (StatusCodes.Status200OK, JsonElement.Parse(answer.ToArray()));
         }
-        catch (Exception e) when (!BatchExecution.IsPassing(e) && ApiException.Of(e) is { } error)
+        catch (Exception e) when (!Failures.Classify(e).IsTransient && ApiException.Of(e) is { } error)
         {
             return (error.Status, error.Response);
         }

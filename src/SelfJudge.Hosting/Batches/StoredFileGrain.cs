@@ -1,3 +1,4 @@
+using SelfJudge.Abstractions;
 using SelfJudge.Grains.Runs;
 
 namespace SelfJudge.Hosting;
@@ -22,7 +23,7 @@ internal interface IStoredFileGrain : IGrainWithStringKey
     [Alias("Describe")]
     Task<StoredFile?> Describe();
 
-    /// <exception cref="FileNotFoundException">The file has been deleted.</exception>
+    /// <exception cref="NotFoundException">The file has been deleted.</exception>
     [Alias("Read")]
     Task<string[]> Read(int page);
 
@@ -53,7 +54,7 @@ internal sealed class StoredFileGrain([PersistentState("stored-file")] IPersiste
     public Task<StoredFile?> Describe() => Task.FromResult(state.State.File);
 
     public async Task<string[]> Read(int page) =>
-        (await records.Read(Id, page))?.Lines ?? throw new FileNotFoundException($"the file {Id} has been deleted");
+        (await records.Read(Id, page))?.Lines ?? throw new NotFoundException($"the file {Id} has been deleted");
 
     public async Task Delete()
     {

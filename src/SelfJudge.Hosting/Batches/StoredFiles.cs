@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using System.Text;
+using SelfJudge.Abstractions;
 
 namespace SelfJudge.Hosting;
 
@@ -31,11 +32,11 @@ internal static class StoredFiles
         }
     }
 
-    /// <exception cref="FileNotFoundException">There is no such file.</exception>
+    /// <exception cref="NotFoundException">There is no such file.</exception>
     public static async IAsyncEnumerable<string> ReadLines(this IGrainFactory grains, string id)
     {
         var grain = grains.GetGrain<IStoredFileGrain>(id);
-        var file = await grain.Describe() ?? throw new FileNotFoundException($"the file {id} has been deleted");
+        var file = await grain.Describe() ?? throw new NotFoundException($"the file {id} has been deleted");
         for (var page = 0; page < file.Pages; page++)
             foreach (var line in await grain.Read(page))
                 yield return line;

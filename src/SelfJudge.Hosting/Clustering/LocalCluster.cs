@@ -26,6 +26,9 @@ internal sealed record LocalSilo(string Name, string? Device, int Workers)
 
     /// <summary>Whether it is to be removed.</summary>
     public bool IsLeaving { get; init; }
+
+    /// <summary>Identifies the request that added it, because only the supervisor can choose a free name.</summary>
+    public Guid? Ticket { get; init; }
 }
 
 /// <summary>What the supervisor of the local cluster tells other commands.</summary>
@@ -159,20 +162,20 @@ internal static class LocalCluster
     public static async Task<LocalSilo> Add(string device, int? workers, TimeProvider time, CancellationToken cancellation)
     {
         var silos = Require().Silos;
-        var name = Enumerable.Range(0, int.MaxValue).Select(i => $"host-{i}").First(free => silos.All(silo => silo.Name != free));
+        var ticket = Guid.NewGuid();
         var share = Environment.ProcessorCount / (1 + silos.Count(silo => silo is { Device: TorchDevices.Cpu, Problem: null }));
-        Ask(new LocalSilo(name, device, workers ?? Math.Max(1, share)));
+        Ask(new LocalSilo("", device, workers ?? Math.Max(1, share)) { Ticket = ticket });
         LocalSilo? added;
-        while ((added = Require().Silos.FirstOrDefault(silo => silo.Name == name)) is null)
+        while ((added = Require().Silos.FirstOrDefault(silo => silo.Ticket == ticket)) is null)
             await Task.Delay(TimeSpan.FromMilliseconds(100), time, cancellation);
-        return added.Problem is { } problem ? throw new UserError($"{name} did not start: {problem}") : added;
+        return added.Problem is { } problem ? throw new UserError($"{added.Name} did not start: {problem}") : added;
     }
 
     public static void AskToStop() => File.WriteAllText(StopFile, "");
 
     /// <summary>Asks the supervisor to add a silo, or to remove one that is leaving.</summary>
     public static void Ask(LocalSilo silo) =>
-        AtomicFolder.WriteFile(Path.Combine(Requests, $"{silo.Name}.json"), JsonSerializer.Serialize(silo, Json));
+        AtomicFolder.WriteFile(Path.Combine(Requests, $"{Guid.NewGuid():N}.json"), JsonSerializer.Serialize(silo, Json));
 
     /// <summary>The silos that were asked for since the last call.</summary>
     public static List<LocalSilo> TakeRequests()

@@ -1,15 +1,11 @@
 using System.CommandLine;
 using System.Net;
-using System.Net.Sockets;
-using System.Security.Authentication;
 using Microsoft.Extensions.DependencyInjection;
-using SelfJudge.Answering;
 using SelfJudge.CommandLine;
 using SelfJudge.Grains.Monitoring;
 using SelfJudge.Hosting.Clustering;
 using SelfJudge.Modeling.Hosting;
 using SelfJudge.Modeling.Tensors;
-using SelfJudge.Preferences.Recipes;
 using SelfJudge.Preferences.Settings;
 
 namespace SelfJudge.Hosting;
@@ -69,13 +65,12 @@ internal sealed class SiloCommand
         {
             arguments = ConfigurationFile.AddTo(EnvironmentOptions.AddTo(arguments), path.Length == 0 ? root : Define(new RootCommand()));
         }
-        catch (Exception e) when (e is IOException or InvalidDataException or UnauthorizedAccessException)
+        catch (Exception e) when (Failures.Explain(e) is { } message)
         {
-            await Console.Error.WriteLineAsync(e.Message);
+            await Console.Error.WriteLineAsync(message);
             return CommandLineProgram.Failed;
         }
-        return await CommandLineProgram.Run(root, [.. path, .. arguments], e => e is IOException or UnauthorizedAccessException
-            or SocketException or AuthenticationException or UserError or InvalidDataException or RecipeException ? e.Message : null);
+        return await CommandLineProgram.Run(root, [.. path, .. arguments], Failures.Explain);
     }
 
     private static Option<int> Port(string name, string meaning) =>

@@ -64,7 +64,7 @@ internal sealed class GrainMeters(TimeProvider time) : IConfigureGrainContextPro
         }
         catch (Exception e)
         {
-            var outcome = BatchExecution.IsPassing(e) || e is StageLeftException ? CallOutcome.Repeated : CallOutcome.Failed;
+            var outcome = Failures.Classify(e).IsTransient || e is StageLeftException ? CallOutcome.Repeated : CallOutcome.Failed;
             Keep(_failures, activation.View() with { IsActive = false, Running = 0, Calls = [activation.End(call, outcome, e.Message)] });
             throw;
         }

@@ -36,7 +36,7 @@ public sealed class CallersRoots(string runs, string models)
         // Otherwise a recipe could send any of the silo's variables to any address.
         foreach (var judge in recipe.Judge.Endpoints)
             if (judge.KeyEnv is { } key && Environment.GetEnvironmentVariable(key + AddressSuffix) != judge.Address)
-                throw new UnauthorizedAccessException($"recipe: judge.endpoints: {judge.Name}: this silo sends {key} only to the "
+                throw new ForbiddenException($"recipe: judge.endpoints: {judge.Name}: this silo sends {key} only to the "
                     + $"address in its variable {key}{AddressSuffix}");
     }
 
@@ -68,7 +68,7 @@ public sealed class CallersRoots(string runs, string models)
             if (!seen.Add(real))
                 continue;
             if (!roots.Any(root => IsBelow(real, root)))
-                throw new UnauthorizedAccessException($"{what}: {path}{(next == path ? "" : $" leads by {next}")} is outside the folders "
+                throw new ForbiddenException($"{what}: {path}{(next == path ? "" : $" leads by {next}")} is outside the folders "
                     + $"that this silo allows: put it below {string.Join(" or ", roots)}");
             if (!Directory.Exists(real))
                 continue;

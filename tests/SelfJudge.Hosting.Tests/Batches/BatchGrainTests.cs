@@ -66,7 +66,7 @@ public sealed class BatchGrainTests : IDisposable
     public async Task A_batch_fails_rather_than_go_on_with_another_model_and_may_name_none_outside_the_roots()
     {
         await using var silo = await Start(hasHost: false, new CallersRoots(_folder.In("runs"), Model));
-        await Assert.ThrowsAsync<UnauthorizedAccessException>(() => Submit(silo.Grains, TestData.Path("llama")));
+        await Assert.ThrowsAsync<ForbiddenException>(() => Submit(silo.Grains, TestData.Path("llama")));
         await Submit(silo.Grains);
         File.AppendAllText(Path.Combine(Model, "config.json"), " ");
         var failed = await Until(silo.Grains, batch => batch.State == RunState.Failed);

@@ -105,6 +105,6 @@ public sealed class CallersRootsTests : IDisposable
         if (beginning is null)
             check();
         else
-            Assert.Contains(beginning, Assert.Throws<UnauthorizedAccessException>(check).Message, StringComparison.Ordinal);
+            Assert.Contains(beginning, Assert.Throws<ForbiddenException>(check).Message, StringComparison.Ordinal);
     }
 }

@@ -10,10 +10,7 @@ using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using SelfJudge.Abstractions;
-using SelfJudge.Answering;
 using SelfJudge.Hosting.Access;
-using SelfJudge.Preferences.Data;
-using SelfJudge.Preferences.Recipes;
 
 namespace SelfJudge.Hosting;
 
@@ -113,28 +110,21 @@ internal static class PageAccess
             try
             {
                 if (options.Tokens is null && !LocalUser.IsOwn(call.HttpContext) && !PageKey.IsShown(call.HttpContext))
-                    throw new UnauthorizedAccessException("this is for the user who started the program: open the whole address that it "
+                    throw new ForbiddenException("this is for the user who started the program: open the whole address that it "
                         + "printed; a silo's --tokens let others in");
                 // No other site can make a browser send this header.
                 if (options.Tokens is null && !HttpMethods.IsGet(request.Method) && request.Headers.XRequestedWith.Count == 0)
-                    throw new UnauthorizedAccessException("send a header X-Requested-With");
+                    throw new ForbiddenException("send a header X-Requested-With");
                 return await next(call);
             }
-            catch (Exception e) when (StatusOf(e) is { } status)
+            catch (Exception e) when (!call.HttpContext.IsLostConnection(e))
             {
+                HttpFailures.LogIfUnexpected(app.Services, request.Path, e);
+                var status = HttpFailures.StatusOf(e);
                 return call.HttpContext.Response.HasStarted ? Results.Empty : Results.Text(e.Message + "\n", statusCode: status);
             }
         });
     }
-
-    private static int? StatusOf(Exception e) => e switch
-    {
-        KeyNotFoundException => StatusCodes.Status404NotFound,
-        UnauthorizedAccessException => StatusCodes.Status403Forbidden,
-        RecipeException or IOException or InvalidDataException or UserError or DataException => StatusCodes.Status400BadRequest,
-        OrleansException or TimeoutException => StatusCodes.Status503ServiceUnavailable,
-        _ => null,
-    };
 
     private static AuthorizationPolicy For(AccessRole role) => new AuthorizationPolicyBuilder().RequireRole($"{role}").Build();
 

@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
+using SelfJudge.Abstractions;
 using SelfJudge.Answering;
 using SelfJudge.Answering.Answers;
 using SelfJudge.Hosting.Access;
@@ -13,7 +14,7 @@ internal static class ClusterEndpoint
     {
         var looking = app.Private(AccessRole.Look, options);
         looking.MapGet("/api/cluster", async (RunCatalog catalog) =>
-            Results.Json(await catalog.Look() ?? throw new KeyNotFoundException("no cluster is connected"), RunsEndpoint.Json));
+            Results.Json(await catalog.Look() ?? throw new NotFoundException("no cluster is connected"), RunsEndpoint.Json));
         looking.MapGet("/api/batches", async (RunCatalog catalog) =>
             Results.Json(catalog.Grains is { } grains ? await grains.AllBatches() : [], RunsEndpoint.Json));
         looking.MapGet("/api/batches/{batch}", async (string batch, RunCatalog catalog) =>
@@ -48,7 +49,7 @@ internal static class ClusterEndpoint
             {
                 var caller = RunsEndpoint.CallerOf(context);
                 if ((await catalog.FindBatch(batch)).Input.Owner != caller.Name && caller.Role < AccessRole.Administer)
-                    throw new UnauthorizedAccessException($"batch {batch} is not {caller.Name}'s; who may administer can {verb} it");
+                    throw new ForbiddenException($"batch {batch} is not {caller.Name}'s; who may administer can {verb} it");
                 await act(catalog.Grains!.GetGrain<IBatchGrain>(batch));
                 return Results.Accepted();
             });

@@ -2,6 +2,7 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.DependencyInjection;
+using SelfJudge.Abstractions;
 using SelfJudge.Answering;
 using SelfJudge.Answering.Answers;
 using SelfJudge.Answering.Models;
@@ -37,7 +38,7 @@ internal static class NewBatchRoute
         int samples = 8, int? tokens = null, string name = "prompts", string column = "")
     {
         var allowed = (await AllowedModels(http.RequestServices)).Find(known => known.Name == model)?.Model
-            ?? throw new UnauthorizedAccessException($"the operator has not allowed the model '{model}': --serve NAME=MODEL allows one");
+            ?? throw new ForbiddenException($"the operator has not allowed the model '{model}': --serve NAME=MODEL allows one");
         if (samples is < 1 or > ServeOptions.MostSamples || tokens is < 1 or > MostTokens)
             throw new UserError($"samples are from 1 to {ServeOptions.MostSamples}, and tokens from 1 to {MostTokens}");
         allowed = new JudgeChoice().AppliedTo(allowed, isNeeded: samples > 1) with

@@ -64,6 +64,8 @@ internal sealed class PageRenderer(IServiceProvider services)
             {
                 var (began, html) = (_time.GetTimestamp(), render());
                 await ((Task)html).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                if (html.Exception?.InnerException is { } failure)
+                    HttpFailures.LogIfUnexpected(services, address.Split('?')[0], failure);
                 var outdated = Forget(Math.Clamp(Rest * _time.GetElapsedTime(began).TotalSeconds, ShortestSeconds, longest));
                 return (await html, outdated);
             }));

@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
+using SelfJudge.Abstractions;
 using SelfJudge.Grains.Runs;
 using SelfJudge.Hosting.Access;
 using SelfJudge.Runs.Teaching;
@@ -25,7 +26,7 @@ internal static class LabelRoutes
         var caller = RunsEndpoint.CallerOf(context);
         if (caller.Role < AccessRole.Administer
             && (runs.Grains is not { } grains || !await grains.GetGrain<ICallerGrain>(caller.Name).Has(found.Status.RunId)))
-            throw new UnauthorizedAccessException($"{caller.Name} has no run {run} under way; who may administer labels those of others");
+            throw new ForbiddenException($"{caller.Name} has no run {run} under way; who may administer labels those of others");
         double?[] scores = pick switch
         {
             "undo" when found is { Recipe.ProbeReader: not null, Result: null } => [],
@@ -38,7 +39,7 @@ internal static class LabelRoutes
         };
         var book = new LabelBook(found.Folder);
         var asked = QuestionsOf(found, book).Find(known => known.Id == question)
-            ?? throw new KeyNotFoundException($"run {run} has not asked a person the question {question}");
+            ?? throw new NotFoundException($"run {run} has not asked a person the question {question}");
         var isOpen = book.Open([asked]).Count > 0;
         if (isOpen == (scores.Length == 0))
             return Results.Text($"this pair has {(isOpen ? "no label" : "a label already")}\n", statusCode: StatusCodes.Status409Conflict);

@@ -43,16 +43,16 @@ internal sealed class RunCatalog(Func<IEnumerable<RunFolder>> folders)
             return RunEntry.Read(found, null);
         return (await List()).FindAll(run => run.Folder.Name == id) switch
         {
-            [] => throw new KeyNotFoundException($"there is no run {id}"),
+            [] => throw new NotFoundException($"there is no run {id}"),
             [var only] => only,
-            var all => throw new KeyNotFoundException(
+            var all => throw new NotFoundException(
                 $"several runs are called {id}: name one by its id, {string.Join(" or ", all.Select(run => run.Status.RunId))}"),
         };
     }
 
     /// <exception cref="KeyNotFoundException">There is no such batch.</exception>
     public async Task<BatchStatus> FindBatch(string id) =>
-        (Grains is { } grains ? await grains.FindBatch(id) : null) ?? throw new KeyNotFoundException($"there is no batch {id}");
+        (Grains is { } grains ? await grains.FindBatch(id) : null) ?? throw new NotFoundException($"there is no batch {id}");
 
     /// <summary>Null where there is no cluster.</summary>
     public async Task<ClusterView?> Look() => Grains is { } grains ? await grains.GetGrain<IClusterViewGrain>(0).Look() : null;

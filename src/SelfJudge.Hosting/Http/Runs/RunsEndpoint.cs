@@ -61,7 +61,7 @@ internal static partial class RunsEndpoint
     private static async Task<IResult> Begin(NewRun run, Caller caller, IGrainFactory grains, ILogger audit)
     {
         if (!Path.IsPathFullyQualified(run.Folder))
-            throw new IOException($"folder: '{run.Folder}' depends on the silo's current directory: write an absolute path");
+            throw new RefusedException($"folder: '{run.Folder}' depends on the silo's current directory: write an absolute path");
         var id = await grains.GetGrain<ICallerGrain>(caller.Name).Start(new RunRequest(run.Recipe, run.Folder), caller.Quota);
         LogBegan(audit, caller.Name, id, run.Folder);
         return Results.Json(new { run = id }, statusCode: StatusCodes.Status202Accepted);
@@ -92,9 +92,9 @@ internal static partial class RunsEndpoint
     {
         var (found, caller) = (await runs.Find(run), CallerOf(context));
         if (runs.Grains is not { } grains || found.Status.State == RunState.Created)
-            throw new KeyNotFoundException($"run {run} is not executed here; try: selfjudge cancel {found.Folder.Path}");
+            throw new NotFoundException($"run {run} is not executed here; try: selfjudge cancel {found.Folder.Path}");
         if (caller.Role < AccessRole.Administer && !await grains.GetGrain<ICallerGrain>(caller.Name).Has(found.Status.RunId))
-            throw new UnauthorizedAccessException($"{caller.Name} has no run {run} under way; who may administer cancels those of others");
+            throw new ForbiddenException($"{caller.Name} has no run {run} under way; who may administer cancels those of others");
         await grains.GetGrain<IRunGrain>(found.Status.RunId).Cancel();
         LogCancelled(audit, caller.Name, run);
         return Results.Accepted();

@@ -2,7 +2,6 @@ using System.Text.RegularExpressions;
 using Microsoft.AspNetCore.Http;
 using SelfJudge.Abstractions;
 using SelfJudge.Answering;
-using SelfJudge.Answering.Replies;
 using SelfJudge.Modeling.Hosting;
 using SelfJudge.Preferences.Judging;
 
@@ -31,18 +30,20 @@ internal sealed partial class ApiException(int status, string message, string? p
 
     public static ApiException NotFound(string kind, string id) => new(StatusCodes.Status404NotFound, $"there is no {kind} '{id}'");
 
-    /// <summary>What a client is told of a failure; null for one that is a fault of this program.</summary>
+    /// <summary>What a client is told of a failure; null for an unexpected one.</summary>
     public static ApiException? Of(Exception failure) => failure switch
     {
         ApiException known => known,
         BadHttpRequestException bad => new(bad.StatusCode, bad.Message),
         PromptTooLongException => new(StatusCodes.Status400BadRequest, failure.Message, null, "context_length_exceeded"),
-        ArgumentException or InvalidDataException => new(StatusCodes.Status400BadRequest, failure.Message),
+        // The values of a request reach the libraries as arguments.
+        ArgumentException and not ArgumentNullException => new(StatusCodes.Status400BadRequest, failure.Message),
+        IOException { Source: "Microsoft.AspNetCore.WebUtilities" } => Invalid("file", "the form is cut short"),
         GraderException => new(StatusCodes.Status502BadGateway, failure.Message),
         HostBusyException => new(StatusCodes.Status429TooManyRequests, failure.Message, null, "rate_limit_exceeded"),
-        UserError or OrleansException or TimeoutException or ReplyChangedException or HostMemoryException or DeviceFailedException =>
-            new(StatusCodes.Status503ServiceUnavailable, failure.Message),
-        _ => null,
+        // Here the user who can put it right is the server's operator, not the client.
+        UserError => new(StatusCodes.Status503ServiceUnavailable, failure.Message),
+        _ => Failures.Classify(failure).IsUnexpected ? null : new(HttpFailures.StatusOf(failure), failure.Message),
     };
 
     // A template's errors begin with its path, and a client must not learn the server's folders.

@@ -2,7 +2,6 @@ using System.Threading.RateLimiting;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Logging;
 using SelfJudge.Answering.Answers;
 using SelfJudge.Hosting.Access;
 
@@ -10,7 +9,7 @@ namespace SelfJudge.Hosting;
 
 /// <summary>Maps the routes of served models, with all that they have in common: access, limits, errors and telemetry.</summary>
 /// <param name="isAllowed">Whether a request's key or token has a role.</param>
-internal sealed partial class ApiRoutes(WebApplication app, Func<HttpContext, AccessRole, bool> isAllowed)
+internal sealed class ApiRoutes(WebApplication app, Func<HttpContext, AccessRole, bool> isAllowed)
 {
     private readonly ServedModels _models = app.Services.GetRequiredService<ServedModels>();
     private readonly ConcurrencyLimiter _places = app.Services.GetRequiredService<ConcurrencyLimiter>();
@@ -74,7 +73,7 @@ internal sealed partial class ApiRoutes(WebApplication app, Func<HttpContext, Ac
             await _models.Loaded.WaitAsync(_models.Options.RequestTimeout, _time, http.RequestAborted);
             await answer();
         }
-        catch (Exception e) when (http.RequestAborted.IsCancellationRequested || e is IOException and not BadHttpRequestException)
+        catch (Exception e) when (http.IsLostConnection(e))
         {
             telemetry?.Error = "aborted";
             http.Abort();
@@ -85,7 +84,7 @@ internal sealed partial class ApiRoutes(WebApplication app, Func<HttpContext, Ac
         {
             if (ApiException.Of(e) is not { } error)
             {
-                LogFault(app.Logger, e, http.Request.Path);
+                HttpFailures.LogIfUnexpected(app.Services, http.Request.Path, e);
                 error = new ApiException(StatusCodes.Status500InternalServerError, e.Message);
             }
             telemetry?.Error = $"{error.Status}";
@@ -131,7 +130,4 @@ internal sealed partial class ApiRoutes(WebApplication app, Func<HttpContext, Ac
             throw;
         }
     }
-
-    [LoggerMessage(Level = LogLevel.Error, Message = "a request to {Path} failed")]
-    private static partial void LogFault(ILogger logger, Exception failure, string path);
 }
