@@ -16,7 +16,7 @@ internal static class GraderRows
         var read = row.Value!.Value;
         var original = row.Original!.Value;
         var typed = row.Types?.Typed.Where(column => !column.Equals("prompt", StringComparison.OrdinalIgnoreCase)).ToList() ?? [];
-        if (typed.Count > 0 && revision < Revisions.Fourth)
+        if (typed.Count > 0 && !new RevisionRules(revision).TypesGraderColumns)
         {
             report.Note($"graders get the columns {string.Join(", ", typed)} as text; --set revision={Revisions.Fourth} gives them "
                 + "numbers and truth values", row.File);

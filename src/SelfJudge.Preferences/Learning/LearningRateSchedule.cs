@@ -21,7 +21,7 @@ public sealed record LearningRateSchedule(double Peak, int WarmupSteps, DecaySha
             return Peak * step / Math.Max(1, WarmupSteps);
         if (Decay == DecayShape.Constant)
             return Peak;
-        var done = Revision == Revisions.First ? step : step - 1;
+        var done = new RevisionRules(Revision).LearnsInLastStep ? step - 1 : step;
         var progress = Math.Min(1, (double)(done - WarmupSteps) / Math.Max(1, TotalSteps - WarmupSteps));
         return Peak * (1 + Math.Cos(Math.PI * progress)) / 2;
     }

@@ -59,6 +59,8 @@ public sealed record Recipe
         + "off.", AtLeast = 0, AtMost = 1_000_000)]
     public double CheckpointMinutes { get; init; } = 5;
 
+    internal RevisionRules Rules => new(Revision);
+
     /// <summary>
     /// The recipe with derived defaults filled in. A run on files of pairs that has no evaluation gets one for every evaluated stage. An
     /// omitted baseline is the control, else the stage SFT, or the starting model for a run on files without that stage. Built-in judge
@@ -82,17 +84,19 @@ public sealed record Recipe
     public JudgeForm FormOf(StageRecipe stage) => JudgeTemplate.ByName(TemplatesOf(stage)[0]).Form;
 
     /// <summary>The share of a stage's judge pairs that get a synthetic negative.</summary>
-    public double NegativesOf(StageRecipe stage) =>
-        stage.Negatives ?? (Revision >= Revisions.Third || FormOf(stage) == JudgeForm.Pointwise ? StageRecipe.UsualNegatives : 0);
+    public double NegativesOf(StageRecipe stage) => NegativesOf(stage, () => FormOf(stage) == JudgeForm.Pointwise);
+
+    internal double NegativesOf(StageRecipe stage, Func<bool> isPointwise) =>
+        stage.Negatives ?? (Rules.AddsSyntheticNegatives || isPointwise() ? StageRecipe.UsualNegatives : 0);
 
     /// <summary>Whether a stage stops and rolls back when its samples drift.</summary>
-    public bool StopsOnDrift(StageRecipe stage) => stage.Spec.IsOnPolicy && (stage.StopOnDrift ?? Revision >= Revisions.Third);
+    public bool StopsOnDrift(StageRecipe stage) => stage.Spec.IsOnPolicy && (stage.StopOnDrift ?? Rules.StopsOnDrift);
 
     /// <summary>Whether a CPU's cores compute each batch of a stage together.</summary>
-    public bool SharesPasses(StageRecipe stage) => stage.Optimizer.SharePasses ?? Revision >= Revisions.Third;
+    public bool SharesPasses(StageRecipe stage) => stage.Optimizer.SharePasses ?? Rules.SharesPasses;
 
     /// <summary>Whether judges read a sample's thoughts too.</summary>
-    public bool JudgeReadsThoughts() => Judge.ReadsThoughts ?? Revision < Revisions.Third;
+    public bool JudgeReadsThoughts() => Judge.ReadsThoughts ?? !Rules.HidesThoughtsFromJudges;
 
     /// <summary>Whether a stage's model must pass the checks against the control to be handed over (<see cref="Control"/>).</summary>
     public bool IsOnTrial(StageRecipe stage) => Control is not null && stage.Name == Stages[^1].Name;
@@ -149,7 +153,7 @@ public sealed record Recipe
         stage.Kl ?? (stage.Spec.Keys.Contains("kl") && IsProbed(stage) && !stage.HasOwnLoss ? UsualKl : null);
 
     /// <summary>Whether a stage measures how much its samples depend on their prompts.</summary>
-    internal bool WatchesRelevance(StageRecipe stage) => Revision >= Revisions.Fourth && StopsOnDrift(stage);
+    internal bool WatchesRelevance(StageRecipe stage) => Rules.WatchesRelevance && StopsOnDrift(stage);
 
     /// <summary>The graders that teach a stage; null if it has no teacher, or the teacher is a person or not a grader.</summary>
     public GraderSum? TeacherOf(StageRecipe stage) => stage.Teacher is not { IsPerson: false, Grader: var named } ? null

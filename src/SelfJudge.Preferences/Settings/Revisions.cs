@@ -15,9 +15,15 @@ public static class Revisions
     /// <summary>Guards against a policy that cheats its judge: JSFT adds synthetic negatives, and drift ends a stage.</summary>
     public const int Third = 3;
 
-    /// <summary>Answers that stop depending on their prompts count as drift too.</summary>
+    /// <summary>
+    /// Answers that stop depending on their prompts count as drift too. Tools, marked ties and typed columns are read,
+    /// and answers are taught in the form of their prompts.
+    /// </summary>
     public const int Fourth = 4;
 
+    /// <summary>A stage settles at its distance, and samples on all hosts.</summary>
+    public const int Fifth = 5;
+
     /// <summary>The newest rules.</summary>
-    public const int Latest = Fourth;
+    public const int Latest = Fifth;
 }

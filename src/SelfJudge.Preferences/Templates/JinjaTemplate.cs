@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using SelfJudge.ChatTemplates;
+using SelfJudge.Preferences.Settings;
 
 namespace SelfJudge.Preferences.Templates;
 
@@ -50,7 +51,7 @@ public sealed partial class JinjaTemplate(string name, string source) : IDialogu
             Variables = own.Variables,
             Now = own.Now,
             Thinking = thinking,
-            TeachesAsAsked = revision is null or >= Settings.Revisions.Fourth,
+            TeachesAsAsked = new RevisionRules(revision ?? Revisions.Latest).TeachesAsAsked,
         };
 
     /// <exception cref="ArgumentException">There is no such file, or no template in it.</exception>

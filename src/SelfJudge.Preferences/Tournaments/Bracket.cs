@@ -63,7 +63,7 @@ public sealed record Bracket(IReadOnlyList<int> Seeding, IReadOnlyList<int> Stan
         var played = Played(pairings, verdicts);
         var standing = played.Select(m => m.Winner).ToList();
         if (Standing.Count % 2 == 1)
-            standing.Insert(revision == Revisions.First ? standing.Count : 0, Standing[^1]);
+            standing.Insert(new RevisionRules(revision).RotatesByes ? 0 : standing.Count, Standing[^1]);
         return this with { Standing = standing, Matches = [.. Matches, .. played], Round = Round + 1 };
     }
 

@@ -35,29 +35,29 @@ public sealed record RejectionSelection(int Accepted, int Rejected, IReadOnlyLis
     public static RejectionSelection Of(IReadOnlyList<string> samples, int baseline, IReadOnlyList<Verdict> verdicts, double beta,
         ulong seed, int revision = Revisions.Latest)
     {
-        var isFirst = revision == Revisions.First;
+        var byLikelihood = !new RevisionRules(revision).AcceptsByLogOdds;
         var candidates = Enumerable.Range(0, samples.Count).Where(i => i != baseline).ToList();
         // A sample identical to the baseline is level with it, unjudged.
         var (scores, logOdds) = (Enumerable.Repeat(0.5, samples.Count).ToArray(), new double[samples.Count]);
         var read = Enumerable.Range(0, samples.Count).ToList();
         foreach (var (i, verdict) in candidates.Zip(verdicts).Where(c => samples[c.First] != samples[baseline]))
-            if (!isFirst && double.IsNaN(verdict.LogOdds))
+            if (!byLikelihood && double.IsNaN(verdict.LogOdds))
                 read.Remove(i);
             else
             {
                 logOdds[i] = Math.Clamp(verdict.LogOdds, -SurestLogOdds, SurestLogOdds) + verdict.Prior;
                 scores[i] = verdict.Prior != 0 ? Logistic.Sigmoid(verdict.LogOdds + verdict.Prior)
-                    : verdict.ScoreFirst / (isFirst ? 1 : verdict.ScoreFirst + verdict.ScoreSecond);
+                    : verdict.ScoreFirst / (byLikelihood ? 1 : verdict.ScoreFirst + verdict.ScoreSecond);
             }
         // The first revision took raw likelihoods for rewards.
-        var rewards = read.ConvertAll(i => isFirst ? scores[i] : logOdds[i]);
+        var rewards = read.ConvertAll(i => byLikelihood ? scores[i] : logOdds[i]);
         var accepted = read[StatisticalRejection.Accept(rewards, beta, 1, Seeds.Derive(seed, "accept"))[0]];
         var others = Enumerable.Range(0, samples.Count).Where(i => i != accepted && (read.Count == 1 || read.Contains(i))).ToList();
         var rejected = others[CounterRandom.Permutation(others.Count, Seeds.Derive(seed, "reject"))[0]];
         bool Agree(int sample) => sample == baseline || verdicts[candidates.IndexOf(sample)].OrdersAgree;
         return new RejectionSelection(accepted, rejected, scores, verdicts, Agree(accepted) && Agree(rejected))
         {
-            IsPreference = isFirst || rewards.Exists(r => r != 0),
+            IsPreference = byLikelihood || rewards.Exists(r => r != 0),
         };
     }
 }

@@ -28,8 +28,9 @@ internal static class RequestedRecipes
         var folder = new RunFolder(request.Folder);
         if (!RunMarker.IsRun(folder) || !File.Exists(folder.Recipe))
             return request;
-        var (asked, begun) = (Of(request), RecipeFile.LoadOfRun(folder.Recipe).Revision);
-        return begun < asked.Revision ? request with { Recipe = RecipeFile.Render(asked with { Revision = begun }) } : request;
+        var (asked, begun) = (Of(request), RecipeFile.LoadOfRun(folder.Recipe));
+        return begun.Rules.IsEarlierThan(asked.Rules)
+            ? request with { Recipe = RecipeFile.Render(asked with { Revision = begun.Revision }) } : request;
     }
 
     /// <summary>Parses and checks the recipe of a starting run again, because the files that it names may have changed.</summary>

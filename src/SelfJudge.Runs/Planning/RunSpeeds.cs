@@ -8,7 +8,6 @@ using SelfJudge.Preferences.Data;
 using SelfJudge.Preferences.Methods;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Preferences.Sampling;
-using SelfJudge.Preferences.Settings;
 using SelfJudge.Preferences.Templates;
 using SelfJudge.Runs.Judging;
 using SelfJudge.Runs.Stages;
@@ -59,8 +58,9 @@ public sealed record RunSpeeds(IReadOnlyDictionary<string, double> Steps, double
         public async Task<RunSpeeds> Measure()
         {
             var limit = recipe.Sampling.MaxNewTokens;
-            var isNew = recipe.Revision >= Revisions.Fourth || recipe.ProbeReader is not null;
-            var answer = isNew ? await OwnLength() : Encoded.Average(p => Math.Min(p.Chosen.Length, limit));
+            var isSampled = recipe.Rules.PlansByOwnAnswers || recipe.ProbeReader is not null;
+            var fitsRelevance = recipe.Rules.WatchesRelevance || recipe.ProbeReader is not null;
+            var answer = isSampled ? await OwnLength() : Encoded.Average(p => Math.Min(p.Chosen.Length, limit));
             var prompt = Enumerable.Range(0, PairsLookedAt).Average(n => _encoder.EncodePrompt(data.Prompt(n), limit).Length);
             var read = await Reading(recipe.Stages[^1]);
             var drawn = await Sampling(recipe.Stages.Max(s => s.Spec.IsRollout ? s.Samples : 1), read);
@@ -87,9 +87,10 @@ public sealed record RunSpeeds(IReadOnlyDictionary<string, double> Steps, double
                     * (preferring ?? 3 * read) * judged;
             }
             return new RunSpeeds(steps, read * Encoded.Average(SharedTokens), read * prompt + drawn * answer,
-                read * prompt + drawn * (isNew ? answer : Math.Max(answer, UntrainedShareOfLimit * limit)))
+                read * prompt + drawn * (isSampled ? answer : Math.Max(answer, UntrainedShareOfLimit * limit)))
             {
-                Relevance = isNew ? ReaderCost() * new RelevanceFit(new ProbeReader(host, model)).Seconds(read, drawn) : 0,
+                Relevance = fitsRelevance
+                    ? ReaderCost() * new RelevanceFit(new ProbeReader(host, model)).Seconds(read, drawn) : 0,
                 ProbedPair = ReaderCost() * read * Encoded.Average(SharedTokens),
             };
         }

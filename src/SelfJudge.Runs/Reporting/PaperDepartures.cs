@@ -1,6 +1,5 @@
 using SelfJudge.Preferences.Methods;
 using SelfJudge.Preferences.Recipes;
-using SelfJudge.Preferences.Settings;
 using SelfJudge.Preferences.Templates;
 using SelfJudge.Preferences.Tournaments;
 
@@ -25,7 +24,7 @@ internal static class PaperDepartures
             departures.Insert(0, "a probe on hidden states scores one response at a time, where the paper's judge compares two");
         else if (isPointwise)
             departures.Insert(0, "its judge grades one response at a time, where the paper's compares two");
-        if (spec.TeachesJudging && (stage.Negatives is { } share ? share > 0 : isPointwise || recipe.Revision >= Revisions.Third))
+        if (spec.TeachesJudging && recipe.NegativesOf(stage, () => isPointwise) > 0)
             departures.Add("it also learns to reject synthetic answers such as echoes of the prompt");
         return departures.Count > 0 ? $"departs from the paper's plain form: {string.Join("; ", departures)}."
             : spec.TeachesJudging ? "is trained in the paper's plain form: cross-entropy over responses and judge tokens alike."

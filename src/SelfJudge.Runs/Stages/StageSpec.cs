@@ -16,7 +16,7 @@ internal static class StageSpec
     /// <summary>The training settings of a stage that starts from the model <paramref name="initial"/>.</summary>
     public static TrainingSpec Of(string runId, Recipe recipe, StageRecipe stage, string initial) =>
         new(RunModels.IdOf(runId, stage.Name), initial, stage.HasReference ? initial : null, ToLora(stage.Adapter),
-            Seeds.Derive(recipe.Seed, $"{stage.Name}/adapter"), ToOptions(stage.Optimizer, recipe.Revision, recipe.SharesPasses(stage)))
+            Seeds.Derive(recipe.Seed, $"{stage.Name}/adapter"), ToOptions(stage.Optimizer, recipe.Rules, recipe.SharesPasses(stage)))
         {
             Head = HeadOf(stage.Spec),
             Loss = recipe.KlOf(stage) is null ? stage.Loss : KlControl.Loss,
@@ -29,7 +29,7 @@ internal static class StageSpec
     /// <summary>The learning rate of a stage's step, counted from 1. Steps that only gather samples use up none of the schedule.</summary>
     public static double RateAt(Recipe recipe, StageRecipe stage, int step)
     {
-        var gathering = stage.Spec.Gathers && recipe.Revision > Revisions.First ? stage.GrowSteps : 0;
+        var gathering = stage.Spec.Gathers && recipe.Rules.SchedulesAfterGathering ? stage.GrowSteps : 0;
         var steps = stage.Steps - gathering;
         var schedule = new LearningRateSchedule(stage.LearningRate, (int)Math.Round(stage.Warmup * steps), stage.Schedule, steps);
         return (schedule with { Revision = recipe.Revision }).At(Math.Max(0, step - gathering));
@@ -45,7 +45,7 @@ internal static class StageSpec
         _ => ScalarHead.None,
     };
 
-    private static OptimizerOptions ToOptions(OptimizerRecipe o, int revision, bool sharesPasses) =>
+    private static OptimizerOptions ToOptions(OptimizerRecipe o, RevisionRules rules, bool sharesPasses) =>
         new(o.Beta1, o.Beta2, 1e-8, o.WeightDecay, o.ClipNorm, o.MaxTokensPerBatch, o.GradientCheckpointing)
         {
             SharePrefixes = o.SharePrefixes,
@@ -53,6 +53,6 @@ internal static class StageSpec
             MixedPrecision = o.MixedPrecision,
             Offload = o.Offload,
             Devices = o.Devices,
-            RecomputeLogits = revision == Revisions.First,
+            RecomputeLogits = !rules.KeepsLogits,
         };
 }

@@ -21,7 +21,8 @@ internal static partial class DataFolder
         var all = Directory.EnumerateFiles(folder, "*", SearchOption.AllDirectories).Order(StringComparer.Ordinal).ToList();
         if (File.Exists(Path.Combine(folder, Chosen)))
             return all.FindAll(file => Path.GetFileName(file) != Chosen);
-        var files = revision == Revisions.First ? OfFirstRevision(all) : TrainingFiles(folder, all, report);
+        var files = new RevisionRules(revision).ReadsTrainingSplit
+            ? TrainingFiles(folder, all, report) : OfFirstRevision(all);
         return files.Count > 0 ? files : throw new DataException(all.Exists(f => RowFiles.Ends(f, ".arrow"))
             ? $"{folder}: {RowFiles.Arrow}"
             : $"{folder}: the folder has no file that ends with {string.Join(", ", [.. Extensions, .. Tables])}");

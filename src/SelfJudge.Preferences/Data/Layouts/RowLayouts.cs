@@ -20,9 +20,6 @@ internal sealed record RowLayouts
 
     private const string Tools = "tools";
 
-    // Runs that began under an earlier revision go on with the rows that they had.
-    private const int WholeRowsFrom = Revisions.Third;
-
     // Read whatever the layout: turns, prompts and answers, and what rows to be scored bring.
     private static readonly string[] Common =
         [.. RowTurns.Keys, .. IdKeys, .. LogProbKeys, "prompt", "chosen", "rejected", "instruction", "answer", "winner", "completions",
@@ -55,15 +52,17 @@ internal sealed record RowLayouts
     /// <summary>In the first revision rows are read as they stand, and labels beside answers are not.</summary>
     public int Revision { get; private init; } = Revisions.Latest;
 
+    public RevisionRules Rules => new(Revision);
+
     /// <summary>Whether a system column is read in every layout, and a table's blanks after delimiters are left out.</summary>
     public bool IsCorrected
     {
-        get => field || Revision >= WholeRowsFrom;
+        get => field || Rules.ReadsWholeRows;
         private init;
     }
 
     /// <summary>How a run gets what <see cref="IsCorrected"/> says, for messages.</summary>
-    public static string ToCorrect => $"unless the recipe has revision: {WholeRowsFrom}";
+    public static string ToCorrect => $"unless the recipe has revision: {Revisions.Third}";
 
     /// <summary>For prompts that are to be answered. They stay as their user wrote them, and as files of their answers have them.</summary>
     public static RowLayouts OfQuestions { get; } = new(KnownLayouts.Pairs, KnownLayouts.Prompts)
@@ -81,9 +80,9 @@ internal sealed record RowLayouts
 
     /// <summary>A row as layouts are to read it (<see cref="RowNormalizer"/>).</summary>
     public JsonElement Normalize(JsonElement row, Action<string> note) =>
-        Revision == Revisions.First ? Recased(row) : RowNormalizer.Normalize(
+        !Rules.NormalizesRows ? Recased(row) : RowNormalizer.Normalize(
             _given is null && row.ValueKind == JsonValueKind.Object && !Fits([.. row.EnumerateObject().Select(column => column.Name)])
-                ? LabelExports.Nested(Recased(row)) : row, _given?.Columns ?? [], note, Revision >= Revisions.Fourth);
+                ? LabelExports.Nested(Recased(row)) : row, _given?.Columns ?? [], note, Rules.ReadsToolColumns);
 
     /// <summary>The system message that goes before a row's prompt, whatever its layout; empty if there is none.</summary>
     public string SystemOf(JsonElement row) => IsCorrected && _given is null ? PromptColumns.SystemOf(row) : "";
@@ -95,13 +94,13 @@ internal sealed record RowLayouts
         var system = SystemOf(rows[0]);
         List<RowComparison> read = [.. layout.Read(rows).Select(comparison => PromptColumns.Behind(system, comparison))];
         foreach (var column in read.Count == 0 ? [] : PromptColumns.Unread(rows[0], layout, read[0]))
-            if (column != Tools || Revision < Revisions.Fourth)
+            if (column != Tools || !Rules.ReadsToolColumns)
                 note(Unread(column));
             else
                 read = read.ConvertAll(comparison => comparison.With(prompt => Offered(prompt, $"{rows[0].Value(Tools)}")));
         if (_given is not null || TakesPrompts || !LabelExports.IsTie(rows[0]))
             return read;
-        if (Revision >= Revisions.Fourth)
+        if (Rules.SkipsMarkedTies)
             return read.ConvertAll(comparison => RowComparison.None(comparison.Prompt, RowComparison.Tie));
         note($"this row is a tie by its own columns, and is learned as a preference unless the recipe has revision: {Revisions.Fourth}");
         return read;
@@ -149,7 +148,7 @@ internal sealed record RowLayouts
             keys.UnionWith([.. lower, .. columns.Where(column => lower.Contains(column.ToLowerInvariant()))]);
         }
         keys.UnionWith(columns.Where(column => IsCorrected && PromptColumns.IsSystem(column)
-            || columns.Contains("chosen") && LabelExports.IsOfTies(column) || column == Tools && Revision >= Revisions.Fourth));
+            || columns.Contains("chosen") && LabelExports.IsOfTies(column) || column == Tools && Rules.ReadsToolColumns));
         if (!Fits(columns) && columns.Any(column => column.EndsWith(LabelExports.Responses, StringComparison.Ordinal)))
             keys.UnionWith(columns);
         return keys;
@@ -168,7 +167,8 @@ internal sealed record RowLayouts
         }
     }
 
-    private static IReadOnlyList<RowLayout> PairsOf(int revision) => revision > Revisions.First ? KnownLayouts.Pairs
+    private static IReadOnlyList<RowLayout> PairsOf(int revision) =>
+        new RevisionRules(revision).SkipsEqualRatings ? KnownLayouts.Pairs
         : [.. KnownLayouts.Pairs.Select(l => l == UltraFeedback.Layout ? UltraFeedback.FirstRevision : l)];
 
     private HashSet<string> KeysFor(IReadOnlyCollection<string> columns) =>
@@ -203,7 +203,7 @@ internal sealed record RowLayouts
 
     // Who wants prompts alone wants one for each row.
     private RowLayout? Judged(RowLayout? answers, JsonElement row) =>
-        answers is null || _otherwise is not null || Revision == Revisions.First ? answers : JudgedAnswers.Of(answers, row);
+        answers is null || _otherwise is not null || !Rules.NormalizesRows ? answers : JudgedAnswers.Of(answers, row);
 
     // Of two whose columns a row has, the one with more: it asks for all that the other does.
     private RowLayout? Find(IReadOnlyList<RowLayout> layouts, HashSet<string> columns)

@@ -4,7 +4,6 @@ using SelfJudge.Preferences.Learning;
 using SelfJudge.Preferences.Methods;
 using SelfJudge.Preferences.Randomness;
 using SelfJudge.Preferences.Recipes;
-using SelfJudge.Preferences.Settings;
 
 namespace SelfJudge.Runs.Stages;
 
@@ -18,7 +17,7 @@ internal sealed class RestImprovement(Recipe recipe, StageRecipe stage, IReadOnl
     {
         var above = RewardThreshold.Above([.. samples.Select(s => s.Reward)], q);
         var seed = Seeds.Derive(Seeds.Derive(recipe.Seed, $"{stage.Name}/improve"), i);
-        return (above, new EpochOrder(above.Count, seed, reshuffles: recipe.Revision > Revisions.First));
+        return (above, new EpochOrder(above.Count, seed, reshuffles: recipe.Rules.ReshufflesEpochs));
     })];
 
     /// <summary>The threshold that a step of the stage is under, and its place among that threshold's steps.</summary>

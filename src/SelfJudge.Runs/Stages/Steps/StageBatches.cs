@@ -5,7 +5,6 @@ using SelfJudge.Preferences.Learning;
 using SelfJudge.Preferences.Methods;
 using SelfJudge.Preferences.Randomness;
 using SelfJudge.Preferences.Recipes;
-using SelfJudge.Preferences.Settings;
 using SelfJudge.Preferences.Templates;
 
 namespace SelfJudge.Runs.Stages;
@@ -109,7 +108,7 @@ internal sealed class StageBatches(Recipe recipe, StageRecipe stage, TrainingDat
     /// <exception cref="DataException">There is no such pair.</exception>
     public static int[] TeachingPairs(Recipe recipe, TrainingData data, PromptEncoder encoder)
     {
-        var takesAll = recipe.Revision == Revisions.First || recipe.Data.WorldPairs > 0;
+        var takesAll = !recipe.Rules.SkipsPairsEqualOnceCut || recipe.Data.WorldPairs > 0;
         int[] places = [.. Enumerable.Range(0, data.Pairs.Count)
             .Where(i => takesAll || !ExampleBuilder.IsSameOnceCut(encoder, data.Pairs[i]))];
         return places.Length > 0 || data.Pairs.Count == 0 ? places : throw new DataException(
@@ -118,5 +117,5 @@ internal sealed class StageBatches(Recipe recipe, StageRecipe stage, TrainingDat
     }
 
     private static EpochOrder OrderOf(Recipe recipe, int count, string purpose) =>
-        new(count, Seeds.Derive(recipe.Seed, purpose), reshuffles: recipe.Revision > Revisions.First);
+        new(count, Seeds.Derive(recipe.Seed, purpose), reshuffles: recipe.Rules.ReshufflesEpochs);
 }

@@ -4,7 +4,6 @@ using SelfJudge.Preferences.Learning;
 using SelfJudge.Preferences.Methods;
 using SelfJudge.Preferences.Randomness;
 using SelfJudge.Preferences.Recipes;
-using SelfJudge.Preferences.Settings;
 
 namespace SelfJudge.Runs.Stages;
 
@@ -28,7 +27,7 @@ internal static class StepObjectives
 
     /// <summary>Tells a policy gradient the temperature that its samples were drawn at, and gives its mini-batches their order.</summary>
     public static Objective? AsSampled(Objective? objective, Recipe recipe, StageRecipe stage, int step) =>
-        objective is not PolicyGradientObjective gradient || recipe.Revision == Revisions.First ? objective : gradient with
+        objective is not PolicyGradientObjective gradient || !recipe.Rules.LearnsAsSampled ? objective : gradient with
         {
             Temperature = recipe.Sampling.Temperature > 0 ? recipe.Sampling.Temperature : 1,
             ShuffleSeed = Seeds.Derive(Seeds.Derive(recipe.Seed, $"{stage.Name}/mini-batches"), step),

@@ -1,0 +1,72 @@
+namespace SelfJudge.Preferences.Settings;
+
+/// <summary>What each revision changes. Other code asks for a rule by name, and never compares revisions.</summary>
+internal readonly record struct RevisionRules(int Number)
+{
+    /// <summary>Of a data folder, only the training split is read.</summary>
+    public bool ReadsTrainingSplit => Number >= Revisions.Second;
+
+    /// <summary>Transcripts become dialogues, and labels beside answers are read.</summary>
+    public bool NormalizesRows => Number >= Revisions.Second;
+
+    /// <summary>UltraFeedback's answers of equal rating give no pair.</summary>
+    public bool SkipsEqualRatings => Number >= Revisions.Second;
+
+    public bool SkipsPairsEqualOnceCut => Number >= Revisions.Second;
+
+    public bool ReshufflesEpochs => Number >= Revisions.Second;
+
+    /// <summary>The learning rate reaches zero after the last step, not in it.</summary>
+    public bool LearnsInLastStep => Number >= Revisions.Second;
+
+    /// <summary>Steps that only gather samples do not use up the learning rate's schedule.</summary>
+    public bool SchedulesAfterGathering => Number >= Revisions.Second;
+
+    /// <summary>The backward pass uses the logits of the forward pass.</summary>
+    public bool KeepsLogits => Number >= Revisions.Second;
+
+    /// <summary>Policy gradients use the sampling temperature, and shuffle their mini-batches.</summary>
+    public bool LearnsAsSampled => Number >= Revisions.Second;
+
+    /// <summary>A sample that had a bye plays in the next round.</summary>
+    public bool RotatesByes => Number >= Revisions.Second;
+
+    /// <summary>Rejection sampling takes log-odds for rewards, not likelihoods.</summary>
+    public bool AcceptsByLogOdds => Number >= Revisions.Second;
+
+    /// <summary>A system column and other parts of a prompt are read in any layout.</summary>
+    public bool ReadsWholeRows => Number >= Revisions.Third;
+
+    public bool AddsSyntheticNegatives => Number >= Revisions.Third;
+
+    public bool StopsOnDrift => Number >= Revisions.Third;
+
+    public bool SharesPasses => Number >= Revisions.Third;
+
+    public bool HidesThoughtsFromJudges => Number >= Revisions.Third;
+
+    /// <summary>Answers that stop depending on their prompts count as drift.</summary>
+    public bool WatchesRelevance => Number >= Revisions.Fourth;
+
+    public bool ReadsToolColumns => Number >= Revisions.Fourth;
+
+    /// <summary>A row that its own columns call a tie gives no pair.</summary>
+    public bool SkipsMarkedTies => Number >= Revisions.Fourth;
+
+    /// <summary>Graders get a table's numbers and lists as such, not as text.</summary>
+    public bool TypesGraderColumns => Number >= Revisions.Fourth;
+
+    /// <summary>Answers are taught after the same template text after which they are sampled.</summary>
+    public bool TeachesAsAsked => Number >= Revisions.Fourth;
+
+    /// <summary>A plan goes by the length of the model's own answers, not by that of the data's.</summary>
+    public bool PlansByOwnAnswers => Number >= Revisions.Fourth;
+
+    /// <summary>A stage settles at its distance instead of swinging around it.</summary>
+    public bool DampsDistance => Number >= Revisions.Fifth;
+
+    /// <summary>Without <c>rollout.shards</c>, every host that can hold the model samples and judges.</summary>
+    public bool UsesAllHosts => Number >= Revisions.Fifth;
+
+    public bool IsEarlierThan(RevisionRules other) => Number < other.Number;
+}
