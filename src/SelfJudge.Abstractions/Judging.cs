@@ -1,4 +1,5 @@
 using SelfJudge.Preferences.Judging;
+using SelfJudge.Preferences.Probes;
 using SelfJudge.Preferences.Sampling;
 using SelfJudge.Preferences.Settings;
 using SelfJudge.Preferences.Templates;
@@ -95,7 +96,7 @@ public sealed record TournamentRequest
 
     /// <summary>As <see cref="Scoring.Weights"/>.</summary>
     [Id(16)]
-    internal IJudgeWeights? Weights { get; init; }
+    internal Probe? Weights { get; init; }
 }
 
 /// <summary>How the completions' likelihood counts in their matches (<see cref="MatchPrior"/>).</summary>

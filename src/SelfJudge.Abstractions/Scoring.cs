@@ -1,4 +1,3 @@
-using SelfJudge.Preferences.Judging;
 using SelfJudge.Preferences.Probes;
 
 namespace SelfJudge.Abstractions;
@@ -12,7 +11,7 @@ internal sealed record Scoring([property: Id(0)] Scorer Scorer)
 {
     /// <summary>What grades them on top of the judge's model; null if the model judges by itself.</summary>
     [Id(1)]
-    public IJudgeWeights? Weights { get; init; }
+    public Probe? Weights { get; init; }
 
     /// <summary>A probe on the reference that only measures relevance, beside a judge of another kind.</summary>
     [Id(2)]

@@ -19,7 +19,6 @@ public sealed class RootsFilterTests
         Assert.Equal(
         [
             "CompareRequest.Templates",
-            "IJudgeWeights.ReaderPath", // as Probe.ReaderPath below
             "JudgeRequest.Templates",
             "ModelPart.file", "ModelPart.folder", // of what a RunRequest named that the trainer was asked about before, and nothing else
             "ModelReference.DialogueTemplate", "ModelReference.Folder",

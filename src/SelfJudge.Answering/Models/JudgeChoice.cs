@@ -1,5 +1,4 @@
 using SelfJudge.Modeling.Checkpoints;
-using SelfJudge.Preferences.Judging;
 using SelfJudge.Preferences.Probes;
 using SelfJudge.Preferences.Templates;
 using SelfJudge.Runs.Judging;
@@ -36,7 +35,7 @@ public sealed record JudgeChoice
             throw new UserError($"the weight of relevance is from 0 to 100, not {Relevance}");
         if ((Probe is null ? model.Probe ?? (AsksForProbe ? new Probe() : null) : Read(Probe)) is not { } probe)
             return model;
-        model = model with { Probe = probe is Probe linear && Relevance is { } weight ? linear with { RelevanceWeight = weight } : probe };
+        model = model with { Probe = Relevance is { } weight ? probe with { RelevanceWeight = weight } : probe };
         if (Reader is null && Reads((model.Reader ?? model.Chain[0]).Folder, probe))
             return model;
         var named = Reader ?? (Directory.Exists(probe.ReaderPath) ? probe.ReaderPath : null);
@@ -47,10 +46,10 @@ public sealed record JudgeChoice
         return isNeeded || Reader is not null ? throw new UserError($"{Reader ?? model.Name}: {ProbeJudge.OtherReader(probe)}") : model;
     }
 
-    private static bool Reads(string? folder, IJudgeWeights probe) =>
+    private static bool Reads(string? folder, Probe probe) =>
         probe.Reader is null || folder is not null && ProbeFile.HashOfReader(folder) == probe.Reader;
 
-    private static IJudgeWeights Read(string named) => File.Exists(named) ? ProbeFile.Read(named)
+    private static Probe Read(string named) => File.Exists(named) ? ProbeFile.Read(named)
         : ProbeFile.Find(named) ?? throw new UserError($"--probe {named}: name a {ProbeFile.Name}, or the folder of a run that has one");
 
     private static SubmittedModel InForm(SubmittedModel model, JudgeForm form)

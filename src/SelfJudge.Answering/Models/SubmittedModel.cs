@@ -44,8 +44,8 @@ internal sealed record SubmittedModel(string Name, IReadOnlyList<ModelReference>
     public IReadOnlyList<string> Stop { get; init; } = [];
 
     /// <summary>The probe that judges in the place of its templates; null if there is none.</summary>
-    [JsonConverter(typeof(JudgeWeightsJson))]
-    public IJudgeWeights? Probe { get; init; }
+    [JsonConverter(typeof(ProbeJson))]
+    public Probe? Probe { get; init; }
 
     /// <summary>The probe's reader, if that is not the model itself without its adapter.</summary>
     public ModelReference? Reader { get; init; }

@@ -34,7 +34,7 @@ internal sealed class ModelClient(IGrainFactory grains, SubmittedModel model, bo
     private readonly HostPool _hosts = new(grains, ModelsOf(model, isOneEnough), model.JudgeTemplates, isOneEnough);
 
     private readonly Lock _fitting = new();
-    private Task<IJudgeWeights?>? _probe;
+    private Task<Probe?>? _probe;
     private int _asked = -1;
 
     public SubmittedModel Model => model;
@@ -191,7 +191,7 @@ internal sealed class ModelClient(IGrainFactory grains, SubmittedModel model, bo
         : await prior.Weigh([.. samples.Select(s => (s.Ids, s.LogProb))], asked => LogProbs(asked, cancellation));
 
     // The timeline gets the attempts that came to nothing. One that a later call has joined is not among them.
-    private async Task<PromptOutcome> AskPromptGrain(string key, Func<string, IJudgeWeights?, PromptRequest> request,
+    private async Task<PromptOutcome> AskPromptGrain(string key, Func<string, Probe?, PromptRequest> request,
         CancellationToken cancellation)
     {
         var attempts = new ConcurrentQueue<(string Host, DateTimeOffset At)>();
@@ -206,23 +206,23 @@ internal sealed class ModelClient(IGrainFactory grains, SubmittedModel model, bo
         return outcome with { Timeline = [.. lost.Where(attempt => attempt.Ended <= first.Began), .. spans] };
     }
 
-    private async Task<T> AskJudge<T>(Func<string, IJudgeWeights?, Task<T>> question, CancellationToken cancellation)
+    private async Task<T> AskJudge<T>(Func<string, Probe?, Task<T>> question, CancellationToken cancellation)
     {
         var probe = await Probe().WaitAsync(cancellation);
         return await Ask(host => question(host, probe), cancellation);
     }
 
     // One host fits it for all. After a failure, the next request tries again.
-    private Task<IJudgeWeights?> Probe()
+    private Task<Probe?> Probe()
     {
         lock (_fitting)
             return _probe is { IsFaulted: false } ? _probe
-                : _probe = model.Probe is Probe { Relevance: null } ? Ask(Fit, CancellationToken.None) : Task.FromResult(model.Probe);
+                : _probe = model.Probe is { Relevance: null } ? Ask(Fit, CancellationToken.None) : Task.FromResult(model.Probe);
     }
 
-    private async Task<IJudgeWeights?> Fit(string host)
+    private async Task<Probe?> Fit(string host)
     {
-        var probe = (Probe)model.Probe!;
+        var probe = model.Probe!;
         await foreach (var (done, fitted) in grains.GetGrain<IComparingGrain>(host).FitRelevance(model.JudgeId, default))
             if (fitted is null)
                 Notes.Say($"{RelevanceFit.Activity}, once for this model: {done}/{RelevanceFit.Prompts}");

@@ -31,7 +31,7 @@ internal sealed record CompareRequest(
     [property: Id(4)] List<(int First, int Second)> Pairs,
     [property: Id(5)] Cohort? Cohort,
     [property: Id(6)] List<ResponseIds>? Sampled,
-    [property: Id(7)] IJudgeWeights? Weights = null)
+    [property: Id(7)] Probe? Weights = null)
 {
     public static Candidates CandidatesOf(IReadOnlyList<Turn> turns, IReadOnlyList<string> texts, IReadOnlyList<ResponseIds>? sampled) =>
         new(turns, texts) { Ids = sampled is [var first, ..] ? new SampledIds(first.Prompt, [.. sampled.Select(s => s.Response)]) : null };

@@ -5,6 +5,7 @@ using SelfJudge.Preferences.Data;
 using SelfJudge.Preferences.Feedback;
 using SelfJudge.Preferences.Judging;
 using SelfJudge.Preferences.Methods;
+using SelfJudge.Preferences.Probes;
 using SelfJudge.Preferences.Randomness;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Preferences.Sampling;
@@ -175,5 +176,5 @@ internal sealed class RunEvaluation(string runId, RunRequest request, Recipe rec
         stage == EvaluationRecipe.Start ? recipe.Judge.Templates : recipe.TemplatesOf(recipe.Stages.Single(s => s.Name == stage));
 
     /// <summary>A policy on a host. Its judge is itself, or its probe's reader.</summary>
-    private sealed record EvaluatedModel(string Host, string Id, PriorRequest? Prior, LoadedModel Judge, IJudgeWeights? Probe);
+    private sealed record EvaluatedModel(string Host, string Id, PriorRequest? Prior, LoadedModel Judge, Probe? Probe);
 }

@@ -1,7 +1,6 @@
 using System.IO.Hashing;
 using System.Text.Json;
 using SelfJudge.Modeling.Files;
-using SelfJudge.Preferences.Judging;
 using SelfJudge.Preferences.Probes;
 
 namespace SelfJudge.Modeling.Checkpoints;
@@ -11,19 +10,19 @@ internal static class ProbeFile
 {
     public const string Name = "probe.json";
 
-    public static void Write(string folder, IJudgeWeights probe) => AtomicFolder.WriteFile(Path.Combine(folder, Name), probe.ToJson());
+    public static void Write(string folder, Probe probe) => AtomicFolder.WriteFile(Path.Combine(folder, Name), probe.ToJson());
 
     /// <summary>A folder's probe; null if it has none.</summary>
     /// <exception cref="CheckpointException">It is damaged.</exception>
-    public static IJudgeWeights? Find(string folder) => Path.Combine(folder, Name) is var file && File.Exists(file) ? Read(file) : null;
+    public static Probe? Find(string folder) => Path.Combine(folder, Name) is var file && File.Exists(file) ? Read(file) : null;
 
     /// <exception cref="CheckpointException">It is damaged.</exception>
-    public static IJudgeWeights Read(string file)
+    public static Probe Read(string file)
     {
         try
         {
-            var weights = JudgeWeightsJson.Parse(File.ReadAllText(file));
-            return weights is Probe probe && !probe.Heads.Any() ? throw new JsonException("it has no head") : weights;
+            var probe = Probe.FromJson(File.ReadAllText(file));
+            return probe.Heads.Any() ? probe : throw new JsonException("it has no head");
         }
         catch (JsonException e)
         {

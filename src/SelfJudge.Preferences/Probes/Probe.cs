@@ -23,7 +23,7 @@ internal sealed record RelevanceHead(ProbeHead Head, double LikelihoodSpread)
 internal sealed record ReaderSample(string Prompt, string Answer);
 
 /// <summary>A judge that consists of linear heads on the hidden states of a frozen model, its reader.</summary>
-internal sealed record Probe : IJudgeWeights
+internal sealed record Probe
 {
     public const double UsualRelevance = 0.8;
 
@@ -44,8 +44,10 @@ internal sealed record Probe : IJudgeWeights
     /// <summary>Changes when stored heads would mean something else, for example after another question.</summary>
     public int Format { get; init; } = 1;
 
+    /// <summary>The hash of the reader's weights; null if they were never in a file.</summary>
     public string? Reader { get; init; }
 
+    /// <summary>Where the reader was when the probe was fitted.</summary>
     public string? ReaderPath { get; init; }
 
     public double RelevanceWeight { get; init; } = UsualRelevance;
@@ -75,6 +77,7 @@ internal sealed record Probe : IJudgeWeights
 
     public string ToJson() => JsonSerializer.Serialize(this, Json);
 
+    /// <summary>Its accuracy on the labelled pairs, each judged by a fit without it; null without labels.</summary>
     public (Estimate Accuracy, int Pairs)? Agreement() =>
         Preference is { } learned ? (Estimate.OfShare(learned.Accuracy, learned.Pairs), learned.Pairs) : null;
 

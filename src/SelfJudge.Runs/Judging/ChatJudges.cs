@@ -55,8 +55,8 @@ public sealed class ChatJudges(IEnumerable<JudgeKind> registered)
     }
 
     /// <summary>The judge of an id: one of a kind, or else the host's model with a probe, its reward head or these templates.</summary>
-    internal IJudge Of(string id, IModelHost host, IReadOnlyList<string> templates, IJudgeWeights? weights = null) => FindExternal(id)
-        ?? (weights is not null ? new ProbeJudge(new ProbeReader(host, id), (Probe)weights)
+    internal IJudge Of(string id, IModelHost host, IReadOnlyList<string> templates, Probe? weights = null) => FindExternal(id)
+        ?? (weights is not null ? new ProbeJudge(new ProbeReader(host, id), weights)
             : host.DescriptionOf(id).HasScalarHead ? new RewardJudge(host, id)
             : HostJudge.Of(host, id, [.. templates.Select(JudgeTemplate.ByName)]));
 

@@ -26,6 +26,6 @@ internal sealed class ProbeJudge(ProbeReader reader, Probe probe) : PointwiseJud
         })];
     }
 
-    public static string OtherReader(IJudgeWeights probe) => "the probe was fitted on the hidden states of another model, which was in "
+    public static string OtherReader(Probe probe) => "the probe was fitted on the hidden states of another model, which was in "
         + $"{probe.ReaderPath ?? "memory only"}: name a copy of that model with --reader";
 }

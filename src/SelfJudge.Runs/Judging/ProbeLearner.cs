@@ -13,7 +13,7 @@ namespace SelfJudge.Runs.Judging;
 /// Fits a run's probe to the data's pairs and a teacher's labels, and keeps it in the run's folder. A fit depends only on its pairs, so
 /// checkpoints need not hold the probe.
 /// </summary>
-internal sealed class ProbeLearner(ProbeReader reader, Recipe recipe, RunFolder folder, PhaseMeter phase) : IJudgeLearner
+internal sealed class ProbeLearner(ProbeReader reader, Recipe recipe, RunFolder folder, PhaseMeter phase)
 {
     // Fewer held-out pairs than these can hardly tell a judge from chance.
     private const int EnoughPairs = 100;
@@ -24,9 +24,7 @@ internal sealed class ProbeLearner(ProbeReader reader, Recipe recipe, RunFolder 
     private List<StateDifference>? _fitted;
     private AnswerStates[] _samples = [];
 
-    public IJudgeWeights Weights => Probe;
-
-    private Probe Probe { get; set; } = new()
+    public Probe Probe { get; private set; } = new()
     {
         Reader = reader.Hash,
         ReaderPath = recipe.Judge.Probe.Reader ?? recipe.Model.Path,
@@ -45,10 +43,11 @@ internal sealed class ProbeLearner(ProbeReader reader, Recipe recipe, RunFolder 
         return fit.Head!;
     }
 
+    /// <summary>Takes the probe of an earlier stage or execution. Returns whether there is one.</summary>
     /// <exception cref="CheckpointException">Its reader has changed.</exception>
     public bool Restore()
     {
-        if (ProbeFile.Find(folder.Path) is not Probe stored)
+        if (ProbeFile.Find(folder.Path) is not { } stored)
             return false;
         Probe = stored.Reader == Probe.Reader ? stored
             : throw new CheckpointException($"{Probe.ReaderPath} has changed since the run's probe was fitted on it: put the model back");
@@ -58,6 +57,7 @@ internal sealed class ProbeLearner(ProbeReader reader, Recipe recipe, RunFolder 
     public async Task ReadData(IReadOnlyList<PreferenceExample> pairs) =>
         _ofData = await phase.InBatches<PreferenceExample, StateDifference>("reading pairs for the probe", pairs, reader.Differences);
 
+    /// <summary>Fits the data's pairs and these, in place of any given before. Calls must not overlap.</summary>
     public async Task Learn(IReadOnlyList<PreferenceExample> labelled)
     {
         static (string, string, string) KeyOf(PreferenceExample pair) => (ProbeReader.KeyOf(pair.Prompt), pair.Chosen, pair.Rejected);
@@ -82,6 +82,8 @@ internal sealed class ProbeLearner(ProbeReader reader, Recipe recipe, RunFolder 
         Change(probe => probe with { Relevance = head });
     }
 
+    /// <summary>Measures what it learned from labels on held-out pairs; null without either.</summary>
+    /// <param name="mayUseLabels">Whether few held-out pairs are joined by the labelled ones, cross-validated.</param>
     public async Task<JudgeCheck?> Measure(IReadOnlyList<PreferenceExample> pairs, bool mayUseLabels)
     {
         if (pairs.Count == 0 || Probe.Preference is not { Head: var head } learned)

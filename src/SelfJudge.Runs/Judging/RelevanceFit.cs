@@ -46,7 +46,7 @@ internal sealed class RelevanceFit(ProbeReader reader)
     {
         var cache = await Task.Run(CacheFolder, cancellation);
         if (cache is not null)
-            IfPossible(() => Head = (ProbeFile.Find(cache) as Probe)?.Relevance);
+            IfPossible(() => Head = ProbeFile.Find(cache)?.Relevance);
         if (Head is not null)
             yield break;
         yield return 0;

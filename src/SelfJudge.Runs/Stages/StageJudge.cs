@@ -17,14 +17,14 @@ namespace SelfJudge.Runs.Stages;
 /// </summary>
 internal sealed class StageJudge(StageContext context, ChatJudges judges, PhaseMeter phase, JudgeSource source, string runId)
 {
-    private IJudgeLearner? _learner;
+    private ProbeLearner? _learner;
     private Probe? _guard;
 
     /// <summary>Its id in requests.</summary>
     public string Model => source.Id;
 
     /// <summary>How far a judge that learns labels by itself can be trusted; null for any other judge.</summary>
-    public JudgeTrust? Trust => IsProbe ? JudgeTrust.Of(_learner!.Weights) : null;
+    public JudgeTrust? Trust => IsProbe ? JudgeTrust.Of(_learner!.Probe) : null;
 
     public FeedbackKind Kind => Stage.Spec.Feedback switch
     {
@@ -46,7 +46,7 @@ internal sealed class StageJudge(StageContext context, ChatJudges judges, PhaseM
     /// <summary>How the next step's prompts are to ask.</summary>
     public Scoring ScoringAt(StageProgress progress) => new(IsRewardModel ? Scorer.RewardModel : Grades ? Scorer.Grades : Scorer.None)
     {
-        Weights = IsProbe && !progress.IsJudgedByReference ? _learner!.Weights : null,
+        Weights = IsProbe && !progress.IsJudgedByReference ? _learner!.Probe : null,
         Guard = _guard,
         IsByReference = progress.IsJudgedByReference,
         MeasuresKl = Recipe.KlOf(Stage) is not null,
@@ -60,7 +60,7 @@ internal sealed class StageJudge(StageContext context, ChatJudges judges, PhaseM
         if (Recipe.ProbeReader is not { } named)
             return;
         var reader = await JudgeCatalog.Open(JudgeCatalog.Of(named, runId, Recipe, context.Folder), context.Host, judges, Recipe);
-        _learner = await Task.Run<IJudgeLearner>(() =>
+        _learner = await Task.Run(() =>
             new ProbeLearner(new ProbeReader(context.Host, reader), Recipe, context.Folder, phase));
         if (_learner.Restore() && Stage.Teacher is null)
             return;
@@ -99,7 +99,7 @@ internal sealed class StageJudge(StageContext context, ChatJudges judges, PhaseM
     {
         var isProbed = _learner is not null && !progress.IsJudgedByReference && !Stage.Spec.TeachesJudging;
         if (isProbed)
-            ProbeFile.Write(folder, _learner!.Weights);
+            ProbeFile.Write(folder, _learner!.Probe);
         if (!isProbed || Recipe.IsTaught(Stage))
             JudgeCard.Write(folder, Recipe.TemplatesOf(Stage));
     }

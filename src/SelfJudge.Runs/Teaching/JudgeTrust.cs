@@ -1,4 +1,4 @@
-using SelfJudge.Preferences.Judging;
+using SelfJudge.Preferences.Probes;
 using SelfJudge.Preferences.Statistics;
 
 namespace SelfJudge.Runs.Teaching;
@@ -11,7 +11,7 @@ internal sealed record JudgeTrust(Estimate? Accuracy, int Prompts, bool IsTruste
     private const int Latest = 64, Fewest = 16;
 
     /// <summary>A probe is measured on all its labels, each by a fit without it.</summary>
-    public static JudgeTrust Of(IJudgeWeights? probe) =>
+    public static JudgeTrust Of(Probe? probe) =>
         probe?.Agreement() is var (accuracy, pairs) ? new(accuracy, pairs, accuracy.Low > 0.5) : new(null, 0, IsTrusted: false);
 
     /// <param name="hasPassedCheck">Whether the judge was better than chance on held-out pairs, which counts until labels can tell.</param>
