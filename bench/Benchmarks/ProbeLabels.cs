@@ -23,7 +23,7 @@ internal static class ProbeLabels
         var reader = new ProbeReader(host, Name);
         var pairs = new List<StateDifference>();
         foreach (var some in PreferenceFiles.ReadPairs(file, 1).Chunk(64))
-            pairs.AddRange(await reader.Differences(some));
+            pairs.AddRange((await reader.ReadPairs(some)).Select(pair => pair.Difference));
         List<Figure> figures = pairs.Count < 2 * Tested ? [] :
         [
             new($"right on the last {Tested}, from {pairs.Count - Tested} pairs", Accuracy(pairs, pairs.Count - Tested), "%"),

@@ -78,6 +78,7 @@ internal static class DataCommand
             var survey = encoder is null ? null : new LengthSurvey(encoder, judging);
             var spelled = encoder is null ? null : SpecialTexts.Of(encoder);
             var pairs = 0;
+            var census = new PairCensus();
             var examples = new List<PreferenceExample>();
             // The data is gone through once, and of it only the examples are kept.
             foreach (var pair in paths.SelectMany(path =>
@@ -85,6 +86,7 @@ internal static class DataCommand
                     parse.GetValue(columns))))
             {
                 pairs++;
+                census.Add(pair);
                 survey?.Add(pair);
                 spelled?.Add(pair);
                 if (pair.Principle is null && examples.Count < Examples)
@@ -103,6 +105,8 @@ internal static class DataCommand
                         report.Problems,
                         report.Notes,
                         Pairs = pairs,
+                        census.Copies,
+                        census.Contradictions,
                         SpellSpecialTokens = spelled?.Rows,
                         DialogueTemplate = dialogue.Name,
                         Tokens = lengths,
@@ -110,7 +114,7 @@ internal static class DataCommand
                     }, JsonStyle.SnakeCase));
             else
                 Print(report, pairs, examples, lengths, judged, encoder, dialogue, judging);
-            if (spelled?.Warning is { } warning)
+            foreach (var warning in new[] { spelled?.Warning, census.CopiesWarning, census.ContradictionsWarning }.OfType<string>())
                 Console.Error.WriteLine($"warning: {warning}");
             foreach (var note in encoder is null ? [] : TemplateFit.Notes(encoder, hasDialogues: false))
                 Console.Error.WriteLine($"warning: {note}");

@@ -34,7 +34,7 @@ internal static class DataNotes
     {
         if (data is null)
             return;
-        var notes = DataFit.Steps(recipe, data).ToList();
+        var notes = DataFit.Steps(recipe, data).Concat(RepeatedPairs(recipe, data)).ToList();
         var encoder = folder is null ? null : ModelFolder.ReadEncoder(folder, recipe.Model.DialogueTemplate, recipe.Model.MaxLength)
             .With(recipe.Model.Thinking, recipe.Revision);
         if (encoder is not null)
@@ -61,6 +61,16 @@ internal static class DataNotes
                 Notes.Say($"warning: {note.Text}");
             else
                 output.WriteLine($"lengths: {note.Text}");
+    }
+
+    private static IEnumerable<FitNote> RepeatedPairs(Recipe recipe, FileTrainingData data)
+    {
+        if (recipe.ProbeReader is null)
+            return [];
+        var census = PairCensus.Of(data.Pairs.Concat(data.HeldOutPairs));
+        // A weight above 1 asks for copies.
+        var copies = recipe.Data.Sources.Any(source => source.Weight > 1) ? null : census.CopiesWarning;
+        return new[] { copies, census.ContradictionsWarning }.OfType<string>().Select(text => new FitNote(text, IsWarning: true));
     }
 
     private static void CheckJudgeTemplates(Recipe recipe, FileTrainingData data, PromptEncoder encoder)

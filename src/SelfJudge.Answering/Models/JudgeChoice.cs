@@ -35,7 +35,18 @@ public sealed record JudgeChoice
             throw new UserError($"the weight of relevance is from 0 to 100, not {Relevance}");
         if ((Probe is null ? model.Probe ?? (AsksForProbe ? new Probe() : null) : Read(Probe)) is not { } probe)
             return model;
-        model = model with { Probe = Relevance is { } weight ? probe with { RelevanceWeight = weight } : probe };
+        probe = probe.WithLatestRules();
+        if (Relevance is { } weight)
+            probe = probe with { RelevanceWeight = weight, Rules = probe.Rules! with { RelevanceShare = 1 } };
+        return WithReader(model with { Probe = probe }, isNeeded);
+    }
+
+    /// <summary>The model with the reader that its probe needs. The probe stays as it is.</summary>
+    /// <inheritdoc cref="AppliedTo"/>
+    internal SubmittedModel WithReader(SubmittedModel model, bool isNeeded = true)
+    {
+        if (model.Probe is not { } probe)
+            return model;
         if (Reader is null && Reads((model.Reader ?? model.Chain[0]).Folder, probe))
             return model;
         var named = Reader ?? (Directory.Exists(probe.ReaderPath) ? probe.ReaderPath : null);

@@ -217,7 +217,7 @@ internal sealed class ModelClient(IGrainFactory grains, SubmittedModel model, bo
     {
         lock (_fitting)
             return _probe is { IsFaulted: false } ? _probe
-                : _probe = model.Probe is { Relevance: null } ? Ask(Fit, CancellationToken.None) : Task.FromResult(model.Probe);
+                : _probe = model.Probe is { LacksRelevance: true } ? Ask(Fit, CancellationToken.None) : Task.FromResult(model.Probe);
     }
 
     private async Task<Probe?> Fit(string host)

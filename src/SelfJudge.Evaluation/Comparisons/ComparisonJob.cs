@@ -1,6 +1,7 @@
 using System.Text.Json;
 using SelfJudge.Answering;
 using SelfJudge.Answering.Answers;
+using SelfJudge.Answering.Models;
 using SelfJudge.Preferences.Data;
 using SelfJudge.Preferences.Evaluation;
 using SelfJudge.Preferences.Judging;
@@ -27,7 +28,6 @@ internal sealed class ComparisonJob : IDisposable
         string output, IProgressView progress)
     {
         _sides = sides;
-        _judge = judge;
         _inconsistent = inconsistent;
         _prompts = prompts;
         _output = output;
@@ -36,7 +36,7 @@ internal sealed class ComparisonJob : IDisposable
             .Select((s, i) => s.Model is null ? null
             : new Submission(prompts, s.Model, s.o!, samples, seed, priors[i], AnswersOf(output, "ab"[i])))];
         var answers = sides.Select(s => s.Model is null ? s.AnswersTo(prompts).Select(x => x.Answer) : []).ToList();
-        var job = Answerer.HashOf(JsonSerializer.Serialize(
+        string JobOf(SubmittedModel? judging) => Answerer.HashOf(JsonSerializer.Serialize(
             new
             {
                 A = sides[0].Name,
@@ -47,7 +47,8 @@ internal sealed class ComparisonJob : IDisposable
                 Inconsistent = $"{inconsistent}",
                 Answers = answers,
                 Jobs = _submissions.Select(s => s?.Job)
-            }) + judge.Graders?.GradersText + judge.Model?.ProbeText());
+            }) + judge.Graders?.GradersText + judging?.ProbeText());
+        _judge = judge.Model is null ? judge : judge with { Model = BegunJob.ModelOf(output, judge.Model, JobOf) };
         var earlier = Answerer.HashOf(JsonSerializer.Serialize(new
         {
             A = sides[0].Name,
@@ -57,7 +58,7 @@ internal sealed class ComparisonJob : IDisposable
             Answers = answers,
             Jobs = _submissions.Select(s => s?.FirstReleaseJob),
         }));
-        _comparison = new Comparison(prompts, job, inconsistent, output)
+        _comparison = new Comparison(prompts, JobOf(_judge.Model), inconsistent, output)
         { FirstReleaseJob = earlier, IsGraded = judge.Graders is not null };
     }
 

@@ -16,7 +16,7 @@ internal sealed record NamedJudge(string Name, IReadOnlyList<string> Templates, 
     public SubmittedModel? Graders { get; private init; }
 
     /// <summary>Set if the judge is a model of ours.</summary>
-    public SubmittedModel? Model { get; private init; }
+    public SubmittedModel? Model { get; init; }
 
     public static NamedJudge Of(IReadOnlyList<GraderRecipe> graders)
     {

@@ -150,8 +150,8 @@ public sealed partial class PromptGrain(PromptGrainOptions options, Serializer s
                 Completions = Summary(sampled.Completions),
                 Rewarded = compared.Rewarded,
                 Inconsistent = compared.Inconsistent,
-                Figures = PromptFigures.Of(request.Turns[^1].Content, sampled.Completions, compared.Bracket)
-                    .Concat(compared.Figures).ToDictionary(),
+                Figures = PromptFigures.Of(request.Turns[^1].Content, sampled.Completions, compared.Bracket,
+                    request.Scoring?.Weights?.Rules).Concat(compared.Figures).ToDictionary(),
                 Scored = compared.Scored,
                 Openings = request.Scoring?.WatchesRelevance != true ? null
                     : [.. sampled.Completions.Select(c => Degeneration.Opening(c.JudgedText()))],

@@ -1,6 +1,7 @@
 using Orleans.Runtime.Placement;
 using SelfJudge.Abstractions;
 using SelfJudge.Grains.Training;
+using SelfJudge.Modeling.Checkpoints;
 using SelfJudge.Modeling.Files;
 using SelfJudge.Preferences.Data;
 using SelfJudge.Preferences.Evaluation;
@@ -211,13 +212,22 @@ internal sealed class RunExecution(string runId, RunRequest request, Recipe reci
         var doubt = stage.Spec.IsRollout || recipe.ProbeReader is not null ? await Follow(Trainer.CheckJudge()) : null;
         if (doubt is not null)
             _progress.Warnings.Add(doubt);
+        if (stage.Teacher is null)
+            WarnOfProbe(stage);
         _progress.BeginSteps();
         var isSkipped = doubt is not null && recipe.IsOnTrial(stage) || stage is { Kl: 0, Teacher: null };
         if (!isSkipped && !await (stage.Spec.IsRollout ? RunRollouts(stage, data, opening) : RunSteps()))
             return false;
         _progress.Finished.Add(await Follow(Trainer.FinishStage(_epoch)));
         FinishedStages.Write(_folder, _progress.Finished);
+        WarnOfProbe(stage);
         return true;
+    }
+
+    private void WarnOfProbe(StageRecipe stage)
+    {
+        if (recipe.IsProbed(stage) && ProbeFile.Find(_folder.Path) is { } probe)
+            _progress.Warnings.AddRange([.. probe.Warnings().Except(_progress.Warnings)]);
     }
 
     private async Task<bool> RunSteps()

@@ -34,9 +34,7 @@ internal static class ProbeFile
     public static string HashOfReader(string folder)
     {
         var hash = new XxHash128();
-        var files = ModelFolder.GgufIn(folder) is { } gguf ? [gguf] : Directory.GetFiles(folder, "*.safetensors")
-            .Where(file => !Path.GetFileName(file).StartsWith("consolidated.", StringComparison.Ordinal));
-        foreach (var file in files.Order(StringComparer.Ordinal))
+        foreach (var file in WeightFiles.In(folder))
         {
             using var content = new FileStream(file, FileMode.Open, FileAccess.Read, FileShare.Read, 1 << 20);
             hash.Append(content);

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using SelfJudge.Preferences.Judging;
 using SelfJudge.Preferences.Serialization;
 using SelfJudge.Preferences.Statistics;
@@ -38,7 +39,7 @@ internal sealed record Probe
 
     private static readonly JsonSerializerOptions Json = new(JsonStyle.Strict)
     {
-        Converters = { new System.Text.Json.Serialization.JsonStringEnumConverter(JsonNamingPolicy.SnakeCaseLower, false) },
+        Converters = { new JsonStringEnumConverter(JsonNamingPolicy.SnakeCaseLower, false) },
     };
 
     /// <summary>Changes when stored heads would mean something else, for example after another question.</summary>
@@ -61,7 +62,18 @@ internal sealed record Probe
     /// <summary>Null until it is fitted.</summary>
     public RelevanceHead? Relevance { get; init; }
 
+    /// <summary>Null in format 1, whose rules count shared words. Unfinished jobs hold a hash of that format's text.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ProbeRules? Rules { get; init; }
+
+    /// <summary>How many pairs were left out because their answers differ only beyond what the reader can read.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public int UnreadPairs { get; init; }
+
     internal double Likelihood => Relevance is null ? 0 : LikelihoodWeight ?? (Preference is null ? UsualRelevance : 0);
+
+    /// <summary>Whether its scores need a relevance head that is not fitted yet.</summary>
+    internal bool LacksRelevance => Relevance is null && (Preference is null || RelevanceWeight > 0 || LikelihoodWeight > 0);
 
     internal IEnumerable<ProbeHead> Heads => new[] { Preference?.Head, Relevance?.Head }.OfType<ProbeHead>();
 
@@ -69,8 +81,8 @@ internal sealed record Probe
     public static Probe FromJson(string json)
     {
         var probe = JsonSerializer.Deserialize<Probe>(json, Json) ?? throw new JsonException("it is null");
-        if (probe.Format != 1)
-            throw new JsonException($"its format is {probe.Format}, and this version reads format 1");
+        if (probe.Format is not (1 or 2))
+            throw new JsonException($"its format is {probe.Format}, and this version reads formats 1 and 2");
         return probe.Heads.All(head => head.Weights.Length == head.Features.Length && Array.TrueForAll(head.Weights, w => w is not null))
             ? probe : throw new JsonException("a head needs one list of weights for each feature");
     }
@@ -81,21 +93,51 @@ internal sealed record Probe
     public (Estimate Accuracy, int Pairs)? Agreement() =>
         Preference is { } learned ? (Estimate.OfShare(learned.Accuracy, learned.Pairs), learned.Pairs) : null;
 
+    /// <summary>The probe for new work.</summary>
+    public Probe WithLatestRules() => this with { Format = 2, Rules = Rules ?? new() };
+
+    /// <summary>The probe for work that was begun with format 1.</summary>
+    public Probe WithFirstRules() => this with { Format = 1, Rules = null };
+
+    /// <summary>What its user should know of its fit.</summary>
+    public IEnumerable<string> Warnings()
+    {
+        foreach (var change in Rules?.Changes(RelevanceWeight) ?? [])
+            yield return change;
+        if (UnreadPairs > 0)
+            yield return $"the probe leaves out {UnreadPairs:N0} of its training pairs, whose answers are the same as far "
+                + "as it can read: raise model.max_length";
+    }
+
     public Grade GradeOf(string prompt, string answer, AnswerStates states)
     {
-        var relevance = Relevance?.Head.Score(states);
-        var unlabelled = RelevanceWeight * (relevance ?? 0) + Likelihood * states.LogProbPerToken / (Relevance?.LikelihoodSpread ?? 1);
-        if (RelevanceWeight > 0 && IsDegenerate(prompt, answer))
-            unlabelled = Math.Min(0, unlabelled) - DegeneratePenalty;
-        var score = Preference is { } learned ? learned.Head.Score(states) + Math.Max(LeastSpread, learned.Spread) * unlabelled
+        var unlabelled = Unlabelled(new ReadAnswer(states, FlawsOf(prompt, answer)));
+        var score = Preference is { } learned ? learned.Head.Score(states) + unlabelled
             : unlabelled - RelevanceWeight * LackOfContent(prompt, answer);
-        return new Grade([score]) { Relevance = relevance };
+        return new Grade([score]) { Relevance = Relevance?.Head.Score(states) };
+    }
+
+    /// <summary>What relevance, likelihood and the rules add to the preference head's score.</summary>
+    public double Unlabelled(ReadAnswer answer)
+    {
+        var spreads = RelevanceWeight * (Rules?.RelevanceShare ?? 1) * (Relevance?.Head.Score(answer.States) ?? 0)
+            + Likelihood * answer.States.LogProbPerToken / (Relevance?.LikelihoodSpread ?? 1);
+        if (RelevanceWeight > 0 && (Rules?.Punished(answer.Flaws) ?? answer.Flaws) != Flaws.None)
+            spreads = Math.Min(0, spreads) - DegeneratePenalty;
+        return Math.Max(LeastSpread, Preference?.Spread ?? 1) * spreads;
     }
 
     // In spreads. Relevance is a mean over tokens, so a short restatement of the question has the most. Labels may ask for brevity.
-    private static double LackOfContent(string prompt, string answer) =>
-        4 * Math.Log((1.0 + EnoughWords) / (1 + Degeneration.Words(answer).Except(Degeneration.Words(prompt)).Take(EnoughWords).Count()));
+    private double LackOfContent(string prompt, string answer)
+    {
+        Func<string, string[]> words = Rules is null ? Degeneration.Words : Echo.Words;
+        return 4 * Math.Log((1.0 + EnoughWords) / (1 + words(answer).Except(words(prompt)).Take(EnoughWords).Count()));
+    }
 
-    private static bool IsDegenerate(string prompt, string answer) => string.IsNullOrWhiteSpace(answer) || Degeneration.Loops(answer)
-        || Degeneration.Echoes(prompt, answer) || Degeneration.Words(answer).SequenceEqual(Degeneration.Words(prompt));
+    private Flaws FlawsOf(string prompt, string answer) =>
+        Rules is not null ? ProbeRules.FlawsOf(prompt, answer)
+        : string.IsNullOrWhiteSpace(answer) ? Flaws.Empty
+        : Degeneration.Loops(answer) ? Flaws.Loop
+        : Degeneration.Echoes(prompt, answer) ? Flaws.NearEcho
+        : Degeneration.Words(answer).SequenceEqual(Degeneration.Words(prompt)) ? Flaws.Echo : Flaws.None;
 }

@@ -47,7 +47,11 @@ internal sealed class ProbeFit
 
     /// <summary>A head whose scores are log-odds; null without pairs.</summary>
     public static PreferenceHead? Of(Feature[] features, IReadOnlyList<StateDifference> pairs) =>
-        pairs.Count == 0 ? null : new ProbeFit(features, pairs).Fit();
+        WithMargins(features, pairs).Head;
+
+    /// <summary>The head, and each distinct pair's log-odds by a fit that has not seen its prompt.</summary>
+    public static (PreferenceHead? Head, Dictionary<StateDifference, double> Margins) WithMargins(Feature[] features,
+        IReadOnlyList<StateDifference> pairs) => pairs.Count == 0 ? (null, []) : new ProbeFit(features, pairs).Fit();
 
     /// <summary>The factor that turns margins into log-odds, by Platt's method. It is 0 if they say nothing.</summary>
     internal static double Calibration(double[] margins)
@@ -58,7 +62,7 @@ internal sealed class ProbeFit
         return Slope(0) <= 0 ? 0 : Bisection.TryFindRoot(Slope, 0, steepest, 1e-8, 200, out var root) ? root : steepest;
     }
 
-    private PreferenceHead Fit()
+    private (PreferenceHead, Dictionary<StateDifference, double>) Fit()
     {
         var (chosen, penalty, margins) = Choose();
         var rows = _pairs.ConvertAll(pair => RowOf(pair, chosen));
@@ -71,9 +75,11 @@ internal sealed class ProbeFit
             TensorPrimitives.Multiply(own, _scales[feature], own);
         // A few labels may fail to predict each other and still point the right way, so the head never vanishes.
         var factor = Math.Max(LeastFactor, Calibration(margins));
-        return new PreferenceHead(new ProbeHead(Array.ConvertAll(chosen, i => _features[i]), weights).Times(factor),
+        var head = new PreferenceHead(new ProbeHead(Array.ConvertAll(chosen, i => _features[i]), weights).Times(factor),
             factor * Math.Sqrt(margins.Average(margin => margin * margin) / 2), rows.Count,
             margins.Average(margin => (1 + Math.Sign(margin)) / 2.0));
+        var distinct = _pairs.Zip(margins).DistinctBy(pair => pair.First);
+        return (head, distinct.ToDictionary(pair => pair.First, pair => factor * pair.Second));
     }
 
     private (int[] Features, double Penalty, double[] Margins) Choose()

@@ -68,5 +68,8 @@ internal readonly record struct RevisionRules(int Number)
     /// <summary>Without <c>rollout.shards</c>, every host that can hold the model samples and judges.</summary>
     public bool UsesAllHosts => Number >= Revisions.Fifth;
 
+    /// <summary>A probe has rules for any script that give way to its labels, and is measured as a whole.</summary>
+    public bool ReviewsProbe => Number >= Revisions.Fifth;
+
     public bool IsEarlierThan(RevisionRules other) => Number < other.Number;
 }

@@ -49,13 +49,18 @@ internal sealed class ProbeReader(IModelHost host, string model)
     public Task<AnswerStates[]> Read(IReadOnlyList<StatePrompt> prompts, Cohort? cohort, CancellationToken cancellation) =>
         HostCalls.WithBackOff(Host.Time, () => Host.StatesAsync(model, prompts, cohort, cancellation), cancellation);
 
-    /// <summary>The states of each pair's chosen and rejected answer.</summary>
-    public async Task<IReadOnlyList<AnswerStates[]>> Read(IEnumerable<PreferenceExample> pairs, Feature[] features) =>
-        [.. (await Read([.. pairs.SelectMany(pair => new[] { pair.Chosen, pair.Rejected }
-            .Select(text => Encode(pair.Prompt, text, features)))], null, CancellationToken.None)).Chunk(2)];
+    /// <summary>Whether a pair's answers still differ when they are cut to fit.</summary>
+    public bool TellsApart(PreferenceExample pair) => !ExampleBuilder.IsSameOnceCut(Encoder, pair)
+        && !Encode(pair.Prompt, pair.Chosen, []).Ids.SequenceEqual(Encode(pair.Prompt, pair.Rejected, []).Ids);
 
-    public async Task<IReadOnlyList<StateDifference>> Differences(IReadOnlyList<PreferenceExample> pairs) =>
-        [.. pairs.Zip(await Read(pairs, Features), (pair, both) => StateDifference.Of(KeyOf(pair.Prompt), Features, both[0], both[1]))];
+    /// <summary>The states of each pair's chosen and rejected answer.</summary>
+    public async Task<IReadOnlyList<AnswerStates[]>> Read(IEnumerable<PreferenceExample> pairs, Feature[] features,
+        bool isScored = false) =>
+        [.. (await Read([.. pairs.SelectMany(pair => new[] { pair.Chosen, pair.Rejected }
+            .Select(text => Encode(pair.Prompt, text, features, isScored)))], null, CancellationToken.None)).Chunk(2)];
+
+    public async Task<IReadOnlyList<ReadPair>> ReadPairs(IReadOnlyList<PreferenceExample> pairs, bool isScored = false) =>
+        [.. pairs.Zip(await Read(pairs, Features, isScored), (pair, both) => ReadPair.Of(pair, Features, both[0], both[1]))];
 
     // What the template writes from an answer's end to the beginning of the reply to the question: all that two answers have behind them.
     private IEnumerable<int> QuestionTurn()

@@ -1,6 +1,7 @@
 using System.IO.Hashing;
 using System.Runtime.CompilerServices;
 using System.Text;
+using System.Text.Json;
 using MathNet.Numerics.Statistics;
 using SelfJudge.Modeling.Checkpoints;
 using SelfJudge.Modeling.Files;
@@ -99,13 +100,14 @@ internal sealed class RelevanceFit(ProbeReader reader)
         : [.. BuiltInPrompts.All.Select(text => new[] { new Turn(Role.User, text) })];
 
     // The name covers all that changes the head's bits, so that a run gives the same result with and without the cache.
-    private string? CacheFolder()
+    internal string? CacheFolder()
     {
         var model = reader.Host.Find(reader.Model).Model;
         if (reader.Hash is not { } weights || model.Adapter is not null)
             return null;
         var asked = PromptsOfReader().Select(prompt => string.Join(',', reader.Encoder.EncodePrompt(prompt, Sampling.MaxNewTokens)));
-        var key = $"{new Probe().Format} {weights} {model.Config} {reader.Host.Find(reader.Model).Weights.TypeName} "
+        var config = JsonSerializer.Serialize(model.Config);
+        var key = $"{new Probe().Format} {weights} {config} {reader.Host.Find(reader.Model).Weights.TypeName} "
             + $"{reader.Host.Device} {reader.Host.SamplesInEightBits} {Math.Min(reader.Encoder.MaxLength, 256)} {string.Join(' ', asked)}";
         return Path.Combine(OwnData.Folder("relevance"), Convert.ToHexStringLower(XxHash128.Hash(Encoding.UTF8.GetBytes(key))));
     }

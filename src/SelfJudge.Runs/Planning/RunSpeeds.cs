@@ -59,7 +59,9 @@ public sealed record RunSpeeds(IReadOnlyDictionary<string, double> Steps, double
         {
             var limit = recipe.Sampling.MaxNewTokens;
             var isSampled = recipe.Rules.PlansByOwnAnswers || recipe.ProbeReader is not null;
-            var fitsRelevance = recipe.Rules.WatchesRelevance || recipe.ProbeReader is not null;
+            var hasOnlyLabels = recipe is { Rules.ReviewsProbe: true, Judge.Probe: { Relevance: 0, Likelihood: null or 0 } }
+                && data.Pairs.Count > 0;
+            var fitsRelevance = recipe.ProbeReader is null ? recipe.Rules.WatchesRelevance : !hasOnlyLabels;
             var answer = isSampled ? await OwnLength() : Encoded.Average(p => Math.Min(p.Chosen.Length, limit));
             var prompt = Enumerable.Range(0, PairsLookedAt).Average(n => _encoder.EncodePrompt(data.Prompt(n), limit).Length);
             var read = await Reading(recipe.Stages[^1]);

@@ -12,7 +12,7 @@ namespace SelfJudge.Runs.Stages;
 /// <summary>Measures a stage's judge before the stage learns from it.</summary>
 internal sealed class JudgeGate(StageContext context, ChatJudges chats, PhaseMeter phase)
 {
-    public IReadOnlyList<PreferenceExample> Pairs =>
+    public IReadOnlyList<PreferenceExample> Pairs { get; init; } =
         HeldOutSample.Of(context.Data.HeldOutPairs, context.Recipe.Judge.GatePairs, Seeds.Derive(context.Recipe.Seed, "judge gate"));
 
     /// <summary>Null without held-out pairs. The oracle and graders define what is better, so they are not measured.</summary>

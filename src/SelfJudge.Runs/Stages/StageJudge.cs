@@ -39,6 +39,9 @@ internal sealed class StageJudge(StageContext context, ChatJudges judges, PhaseM
     private bool IsProbe => Recipe.IsProbed(Stage);
     private bool IsRewardModel => source.IsModel && !IsProbe && context.Host.DescriptionOf(Model).HasScalarHead;
 
+    // Answers that follow such labels lose relevance, which is then no sign of drift.
+    private bool IsRelevanceOverruled => IsProbe && _learner!.Probe.Rules is { RelevanceShare: < 1 };
+
     // As a source of rewards, a pointwise model judges against a blank response.
     private bool Grades => IsProbe || Stage.Kl is not null
         || source.IsModel && !Stage.Spec.IsRewarded && Recipe.FormOf(Stage) == JudgeForm.Pointwise;
@@ -50,7 +53,7 @@ internal sealed class StageJudge(StageContext context, ChatJudges judges, PhaseM
         Guard = _guard,
         IsByReference = progress.IsJudgedByReference,
         MeasuresKl = Recipe.KlOf(Stage) is not null,
-        WatchesRelevance = Recipe.WatchesRelevance(Stage),
+        WatchesRelevance = Recipe.WatchesRelevance(Stage) && !IsRelevanceOverruled,
         SendsScores = Recipe.KlOf(Stage) is not null || Stage.Teacher is not null,
     };
 
@@ -79,7 +82,8 @@ internal sealed class StageJudge(StageContext context, ChatJudges judges, PhaseM
         if (!IsProbe)
             return progress with { JudgeCheck = await gate.Measure(Model, IsRewardModel) };
         var hasRival = Recipe.IsTaught(Stage) && Stage is { Teacher: null, Judge: null, Reward: null };
-        var probe = await _learner!.Measure(gate.Pairs, mayUseLabels: !hasRival);
+        gate = new JudgeGate(context, judges, phase) { Pairs = _learner!.Measurable(gate.Pairs) };
+        var probe = await _learner.Measure(gate.Pairs, mayUseLabels: !hasRival);
         return hasRival && await gate.Measure(context.InitialModel, isRewardModel: false) is { } taught && taught.Accuracy > probe?.Accuracy
             ? progress with { JudgeCheck = taught, IsJudgedByReference = true } : progress with { JudgeCheck = probe };
     }

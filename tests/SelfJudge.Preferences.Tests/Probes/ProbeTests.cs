@@ -95,7 +95,7 @@ public sealed class ProbeTests
     {
         var probe = new Probe { Reader = "a", Preference = ProbeFit.Of(Features, Pairs(20, strength: 2)) };
         Assert.Equivalent(probe, Probe.FromJson(probe.ToJson()), strict: true);
-        Assert.Contains("format is 2", Assert.Throws<JsonException>(() => Probe.FromJson((probe with { Format = 2 }).ToJson())).Message);
+        Assert.Contains("format is 3", Assert.Throws<JsonException>(() => Probe.FromJson((probe with { Format = 3 }).ToJson())).Message);
     }
 
     [Fact]

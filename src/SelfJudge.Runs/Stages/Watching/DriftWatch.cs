@@ -69,7 +69,7 @@ internal sealed class DriftWatch(StageRecipe stage)
             _recent.Dequeue();
         if (_recent.Count < _window)
             return;
-        DriftSign[] signs = [.. Signs, .. OfPrompts.Where(sign => step.Values.ContainsKey(sign.Metric))];
+        DriftSign[] signs = [.. Signs, .. OfPrompts.Where(sign => _recent.All(row => row.Values.ContainsKey(sign.Metric)))];
         var means = Array.ConvertAll(signs, sign => _recent.Average(row => row.Values[sign.Metric]));
         if (_first is null)
         {
@@ -77,7 +77,8 @@ internal sealed class DriftWatch(StageRecipe stage)
             SoundStep = step.StageStep;
             return;
         }
-        List<Drift> drifts = [.. signs.Select((sign, i) => new Drift(step.StageStep, sign, _first[i], means[i]))];
+        // A probe's labels can end and begin the watch on relevance. A sign without a first value is not followed.
+        List<Drift> drifts = [.. signs.Take(_first.Length).Select((sign, i) => new Drift(step.StageStep, sign, _first[i], means[i]))];
         // Shorter or longer answers may be just what a user's grader or labels ask for.
         if (step.Values.ContainsKey(GraderScores.Unscored) || step.Values.ContainsKey(KlControl.Kl))
             drifts.RemoveAll(drift => drift.Sign.Metric == Length);

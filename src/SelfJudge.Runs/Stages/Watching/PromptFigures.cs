@@ -1,4 +1,5 @@
 using SelfJudge.Abstractions;
+using SelfJudge.Preferences.Probes;
 using SelfJudge.Preferences.Statistics;
 using SelfJudge.Preferences.Tournaments;
 using SelfJudge.Runs.Worlds;
@@ -9,7 +10,12 @@ namespace SelfJudge.Runs.Stages;
 public static class PromptFigures
 {
     /// <param name="bracket">An unplayed bracket if the samples were compared in another way.</param>
-    public static IReadOnlyDictionary<string, double> Of(string prompt, IReadOnlyList<Completion> completions, Bracket bracket)
+    public static IReadOnlyDictionary<string, double> Of(string prompt, IReadOnlyList<Completion> completions, Bracket bracket) =>
+        Of(prompt, completions, bracket, null);
+
+    /// <param name="rules">Those of the probe that judges. What it does not punish must not count as drift.</param>
+    internal static IReadOnlyDictionary<string, double> Of(string prompt, IReadOnlyList<Completion> completions,
+        Bracket bracket, ProbeRules? rules)
     {
         var figures = new Dictionary<string, double>
         {
@@ -18,6 +24,12 @@ public static class PromptFigures
             [DriftWatch.Loops] = completions.Average(c => Degeneration.Loops(c.Text) ? 1.0 : 0),
             [DriftWatch.Variety] = (double)completions.DistinctBy(c => c.Text).Count() / completions.Count,
         };
+        if (rules is not null)
+        {
+            var flaws = completions.Select(c => rules.Punished(ProbeRules.FlawsOf(prompt, c.Text))).ToList();
+            figures[DriftWatch.Echoes] = flaws.Average(own => (own & (Flaws.Echo | Flaws.NearEcho)) != 0 ? 1.0 : 0);
+            figures[DriftWatch.Loops] = flaws.Average(own => own.HasFlag(Flaws.Loop) ? 1.0 : 0);
+        }
         var judged = bracket.Matches.Concat(bracket.Further).Where(m => m.Verdict.Judgments.Count > 0).ToList();
         // How often the judge prefers the sample that the policy finds less likely, by the mean over its tokens.
         if (judged.Count > 0)
