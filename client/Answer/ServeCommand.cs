@@ -48,6 +48,7 @@ internal sealed class ServeCommand
     {
         Description = "A folder that keeps every chat and its answers, so that /v1/feedback can rate them. 'align --data' learns from it.",
     };
+    private readonly Option<double?> _strength = StrengthOption.Create();
     private readonly Option<bool> _config = SteeringOptions.GenerationConfigOption();
     private readonly GraderOption _graders = new("A reward function that decides tournaments, in place of the model.");
     private readonly ProbeOptions _probe = new();
@@ -61,7 +62,7 @@ internal sealed class ServeCommand
         var command = new Command("serve", "Answer over HTTP in OpenAI's protocol, with single samples or tournaments.")
         {
             own._model, own._name, own._adapters, own._samples, own._listen, own._key, own._origins, own._template, own._judgeTemplate,
-            own._host, own._port, ThinkingOption.Create(), own._graders.Option, own._keep, own._config,
+            own._host, own._port, ThinkingOption.Create(), own._graders.Option, own._keep, own._config, own._strength,
         };
         own._probe.AddTo(command);
         own._limits.AddTo(command);
@@ -125,6 +126,7 @@ internal sealed class ServeCommand
         {
             Samples = parse.GetValue(_samples),
             Graders = graders,
+            Strength = parse.GetValue(_strength),
             Judge = _probe.Resolve(parse),
             UsesGenerationConfig = parse.GetValue(_config),
             Thinking = ThinkingOption.Of(parse),
@@ -132,7 +134,8 @@ internal sealed class ServeCommand
             JudgeTemplate = parse.GetValue(_judgeTemplate),
         };
         var adapters = ServingOptions.Pairs(parse.GetValue(_adapters)).Select(a => model with { Name = a.Name, Adapter = a.Path });
-        return new([model, .. adapters])
+        // A model that takes adapters has none of its own, so the strength is theirs alone.
+        return new([adapters.Any() ? model with { Strength = null } : model, .. adapters])
         {
             MaxRequests = _limits.MaxRequests(parse),
             RequestTimeout = _limits.Timeout(parse),

@@ -58,6 +58,8 @@ internal static class CompareCommand
             Required = true
         };
         var json = new Option<bool>("--json") { Description = "Print the summary as JSON, and nothing else." };
+        var strength = StrengthOption.Create(meaning: "Scale the adapter of each side that has one.");
+        var strengthOfB = StrengthOption.Create("--strength-b", "Another strength for the second side.");
         var cluster = new ClusterChoice();
         var device = new DeviceOptions();
         var sampling = new SamplingChoices();
@@ -65,6 +67,8 @@ internal static class CompareCommand
         var command = new Command("compare", "Compare two policies' answers to the same prompts by a judge.") { a, b, prompts };
         judge.AddTo(command);
         Array.ForEach<Option>([graders.Option, inconsistent, template, ThinkingOption.Create(), samples, limit, output, json], command.Add);
+        command.Add(strength);
+        command.Add(strengthOfB);
         cluster.AddTo(command);
         device.AddTo(command);
         sampling.AddTo(command);
@@ -76,6 +80,7 @@ internal static class CompareCommand
             var file = OutputFile.Check(parse.GetValue(output)!, inputs);
             var sides = new[] { ComparedPolicy.Resolve(parse.GetValue(a)!, parse.GetValue(template)),
                 ComparedPolicy.Resolve(parse.GetValue(b)!, parse.GetValue(template)) };
+            sides = ComparedPolicy.AtStrength(sides[0], sides[1], parse.GetValue(strength), parse.GetValue(strengthOfB));
             sides = Array.ConvertAll(sides, side => side with { Model = side.Model?.Thinking(ThinkingOption.Of(parse)) });
             foreach (var (i, _) in sides.Index().Where(s => s.Item.Model is not null))
                 OutputFile.Check(ComparisonJob.AnswersOf(file, "ab"[i]), inputs);

@@ -2,6 +2,7 @@ using System.CommandLine;
 using SelfJudge.Answering;
 using SelfJudge.Answering.Models;
 using SelfJudge.Client.Outputs;
+using SelfJudge.Client.SharedOptions;
 using SelfJudge.CommandLine;
 using SelfJudge.Modeling.Checkpoints;
 using SelfJudge.Modeling.Gguf;
@@ -29,9 +30,10 @@ internal static class ConvertCommand
         var maxShardSize = Options.Size("--max-shard-size", "Split the weights into files of at most this size. The default is one file.",
             takesBytes: true);
         var output = new Option<string>("--out") { Description = "The folder or GGUF file to write; it must not exist.", Required = true };
+        var strength = StrengthOption.Create();
         var command = new Command("convert", "Write a model as a Hugging Face folder or a GGUF file.")
         {
-            model, adapter, merge, format, dtype, maxShardSize, output,
+            model, adapter, strength, merge, format, dtype, maxShardSize, output,
         };
         command.SetAction(parse =>
         {
@@ -56,17 +58,21 @@ internal static class ConvertCommand
                     $"--model {parse.GetValue(model)} has an adapter already: name its base model to use --adapter {given}");
             if (onTop is null && parse.GetValue(merge))
                 throw new UserError("--merge: there is no adapter to merge; name one with --adapter DIR");
+            var factor = parse.GetValue(strength) is { } asked ? AdapterStrength.Checked(asked, onTop is not null, folder) : 1;
+            var ggufType = type switch { "q8_0" => GgufType.Q8, "bf16" => GgufType.Bf16, _ => GgufType.F32 };
             if (isGguf)
-                GgufExport.Write(folder, onTop, type switch { "q8_0" => GgufType.Q8, "bf16" => GgufType.Bf16, _ => GgufType.F32 }, target);
+                GgufExport.Write(folder, onTop, ggufType, target, factor);
             else
-                ModelConversion.Convert(folder, onTop, parse.GetValue(merge), type == "bf16", target, shard ?? long.MaxValue);
+                ModelConversion.Convert(folder, onTop, parse.GetValue(merge), type == "bf16", target, shard ?? long.MaxValue, factor);
             foreach (var loss in isGguf ? GgufExport.Losses(folder) : [])
                 Notes.Say($"note: {loss}");
             if (ProbeFile.Find(onTop ?? folder) is { } probe)
                 Notes.Say($"note: its judge is a probe that reads {probe.ReaderPath}. For best of N, keep that model there or name a copy "
                     + $"with --reader{(isGguf ? $", and add --probe {Path.Combine(onTop ?? folder, ProbeFile.Name)}" : "")}");
+            else if (factor != 1)
+                Notes.Say("note: the copy also judges at this strength. For best of N, ask the original with --strength");
             var added = onTop is null ? "" : isGguf || parse.GetValue(merge) ? $" with {onTop} merged" : $" and, in adapter/, {onTop}";
-            Console.WriteLine($"{folder}{added} in {target}, {type}");
+            Console.WriteLine($"{folder}{added}{AdapterStrength.Suffix(factor)} in {target}, {type}");
         });
         return command;
     }

@@ -7,9 +7,10 @@ using SelfJudge.Preferences.Grammars;
 
 namespace SelfJudge.Client.SharedOptions;
 
-/// <summary>The options that penalize tokens, or hold an answer to a JSON schema.</summary>
+/// <summary>The options that scale an adapter, penalize tokens, or hold an answer to a JSON schema.</summary>
 internal sealed class SteeringOptions
 {
+    private readonly Option<double?> _strength = StrengthOption.Create();
     private readonly Option<double?> _frequency = Number("--frequency-penalty", nameof(ReplySteering.FrequencyPenalty));
     private readonly Option<double?> _presence = Number("--presence-penalty", nameof(ReplySteering.PresencePenalty));
     private readonly Option<double?> _repetition = Number("--repetition-penalty", nameof(ReplySteering.RepetitionPenalty));
@@ -20,11 +21,11 @@ internal sealed class SteeringOptions
     public static Option<bool> GenerationConfigOption() => new("--generation-config") { Description = GenerationConfig.Meaning };
 
     public void AddTo(Command command) =>
-        Array.ForEach<Option>([_frequency, _presence, _repetition, _minP, _schema, _config], command.Add);
+        Array.ForEach<Option>([_strength, _frequency, _presence, _repetition, _minP, _schema, _config], command.Add);
 
-    /// <summary>The model, with its authors' settings if they are asked for.</summary>
+    /// <summary>The model at its strength, with its authors' settings if they are asked for.</summary>
     public SubmittedModel Configured(ParseResult parse, SubmittedModel model) =>
-        parse.GetValue(_config) ? GenerationConfig.AppliedTo(model) : model;
+        (parse.GetValue(_config) ? GenerationConfig.AppliedTo(model) : model).AtStrength(parse.GetValue(_strength));
 
     /// <exception cref="UserError">The schema is not there, or cannot be enforced.</exception>
     public ReplySteering? Resolve(ParseResult parse, SubmittedModel model) => new ReplySteering

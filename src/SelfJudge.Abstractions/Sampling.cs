@@ -126,6 +126,10 @@ public sealed record ModelReference(
     /// <summary>The revision of the rules by which its answers are encoded; null for the latest.</summary>
     [Id(9)]
     public int? Revision { get; init; }
+
+    /// <summary>The factor of an adapter; null leaves it as it was trained.</summary>
+    [Id(10)]
+    public double? Strength { get; init; }
 }
 
 /// <summary>A model of random weights over a built-in world's vocabulary.</summary>

@@ -12,7 +12,7 @@ public sealed class SubmitTests(UninterruptedRun uninterrupted) : IDisposable
     ];
 
     private const string AnotherSubmission =
-        "1: made with another model, template, sampling, number of samples, prior or seed; name another file with --out";
+        "1: made with another model, strength, template, sampling, number of samples, prior or seed; name another file with --out";
 
     private readonly TemporaryFolder _folder = new();
 

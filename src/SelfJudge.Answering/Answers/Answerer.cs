@@ -78,7 +78,8 @@ internal sealed class Answerer(SubmittedModel model, SamplingOptions sampling, i
     };
 
     private static string Newer(SubmittedModel model) =>
-        model.ProbeText() + (model is { Steering: null, Stop: [] } ? "" : JsonSerializer.Serialize(new { model.Steering, model.Stop }));
+        model.ProbeText() + (model is { Steering: null, Stop: [] } ? "" : JsonSerializer.Serialize(new { model.Steering, model.Stop }))
+        + model.StrengthText();
 
     private static string Hashed(MatchPrior prior, SubmittedModel model)
     {

@@ -101,5 +101,5 @@ internal sealed class Submission(IReadOnlyList<IReadOnlyList<Turn>> prompts, Sub
     private string OtherSettings(string job) =>
         DialogueTemplate.BuiltIn.FirstOrDefault(template => _answerer.FirstReleaseJob(template.Name) == job) is { } earlier
             ? $"the dialogue template {earlier.Name}; go on with --template {earlier.Name}, or"
-            : "another model, template, sampling, number of samples, prior or seed;";
+            : "another model, strength, template, sampling, number of samples, prior or seed;";
 }

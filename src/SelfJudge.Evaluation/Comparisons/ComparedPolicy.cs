@@ -19,6 +19,16 @@ internal sealed record ComparedPolicy(string Name, SubmittedModel? Model, IReadO
         return new ComparedPolicy(model.Name, model, []);
     }
 
+    /// <summary>Both sides, of which each that has an adapter gets the strength.</summary>
+    /// <param name="ofB">The second side's own strength, if it has one.</param>
+    /// <exception cref="UserError">A strength would scale nothing.</exception>
+    public static ComparedPolicy[] AtStrength(ComparedPolicy a, ComparedPolicy b, double? strength, double? ofB)
+    {
+        if (ofB is not null || b.Model?.HasAdapter() != true)
+            return [a.At(strength), b.At(ofB)];
+        return [a.Model?.HasAdapter() == true ? a.At(strength) : a, b.At(strength)];
+    }
+
     /// <summary>The file's answers to the given prompts. Of several rows with one prompt, each is taken once, in their order, and then the
     /// last again.</summary>
     /// <exception cref="UserError">It has no answer to one of them.</exception>
@@ -50,6 +60,15 @@ internal sealed record ComparedPolicy(string Name, SubmittedModel? Model, IReadO
         ];
         return findings.Where(f => f.Rows.Count > 0).Select(f => $"{Name}: {f.What} ({f.Rows.Count}): "
             + string.Join(", ", f.Rows.Take(3).Select(a => $"'{Shortened(a.Prompt[^1].Content)}'")) + (f.Rows.Count > 3 ? ", …" : ""));
+    }
+
+    private ComparedPolicy At(double? strength)
+    {
+        if (strength is null)
+            return this;
+        var scaled = Model?.AtStrength(strength)
+            ?? throw new UserError($"--strength scales an adapter, and {Name} is a file of answers: name a run");
+        return this with { Name = Name + scaled.StrengthText(), Model = scaled };
     }
 
     private static string Key(IReadOnlyList<Turn> prompt) => string.Join('\0', prompt.Select(t => $"{t.Role}\0{t.Content}"));

@@ -50,6 +50,7 @@ internal sealed class ProgramModel(string model, SelfJudgeOptions options, TimeP
     {
         await Close();
         var found = NamedModel.Resolve(model, options.Template, options.JudgeTemplate, options.Adapter, option: null).Uncut();
+        found = found.AtStrength(options.Strength);
         found = options.Judge.AppliedTo(found.Thinking(options.Thinking), isNeeded: options.Samples > 1);
         if (options is { Gateway: null, Store: null })
         {

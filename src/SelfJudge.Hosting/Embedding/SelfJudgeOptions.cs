@@ -16,6 +16,9 @@ public sealed class SelfJudgeOptions
     /// <summary>A PEFT adapter folder to load on top of the model.</summary>
     public string? Adapter { get; set; }
 
+    /// <summary>Scales the adapter in answers: 0 is the base model, and 1 or null the model as trained.</summary>
+    public double? Strength { get; set; }
+
     /// <summary>The name or file of a dialogue template; null is the model's own.</summary>
     public string? Template { get; set; }
 

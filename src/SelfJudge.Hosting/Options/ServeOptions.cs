@@ -10,6 +10,9 @@ public sealed record ServedModel(string Name, string Model)
     /// <summary>A PEFT adapter folder to load on top of the model.</summary>
     public string? Adapter { get; init; }
 
+    /// <summary>Scales the adapter in answers: 0 is the base model, and 1 or null the model as trained.</summary>
+    public double? Strength { get; init; }
+
     /// <summary>The size of the tournament behind each chat answer, unless a request gives another.</summary>
     public int Samples { get; init; } = 1;
 

@@ -9,12 +9,13 @@ internal sealed class AdapterDeltas
 {
     private readonly Dictionary<string, Delta> _deltas;
 
-    public AdapterDeltas(string folder, DecoderConfig model)
+    /// <param name="strength">Multiplies B, so that the adapter's configuration stays valid even at 0.</param>
+    public AdapterDeltas(string folder, DecoderConfig model, double strength = 1)
     {
         ModelFolder.CheckSeal(folder);
         Config = AdapterFolder.ConfigFor(folder, model);
         using var tensors = AdapterFolder.OpenWeights(folder, model, Config);
-        Arrays = [.. ParameterLayout.Of(model, Config).Parameters.Select(p => ReadWhole(tensors, p))];
+        Arrays = [.. ParameterLayout.Of(model, Config).Parameters.Select(p => Read(tensors, p, strength))];
         var byName = Arrays.ToDictionary(a => a.Name, StringComparer.Ordinal);
         _deltas = (from found in Projection.InLayers(model)
                    let layer = found.Layer
@@ -31,6 +32,14 @@ internal sealed class AdapterDeltas
 
     public IReadOnlyList<NamedArray> Arrays { get; }
 
+    /// <summary>The adapter on a device.</summary>
+    public LoraAdapter Load(DecoderConfig model, TorchSharp.torch.Device device)
+    {
+        var adapter = new LoraAdapter(model, Config, device);
+        adapter.Buffer.CopyFrom(Arrays);
+        return adapter;
+    }
+
     /// <summary>The tensors of a model, as W + scale·B·A where <paramref name="merged"/> adapts them.</summary>
     public static List<TensorSource> Sources(CheckpointTensors weights, DecoderConfig config, AdapterDeltas? merged) =>
         [.. ParameterLayout.Of(config).Parameters.Select(p => new TensorSource(p.Name, p.Shape, (first, block) =>
@@ -39,10 +48,12 @@ internal sealed class AdapterDeltas
             merged?._deltas.GetValueOrDefault(p.Name)?.AddTo(first, block);
         }))];
 
-    private static NamedArray ReadWhole(CheckpointTensors tensors, Parameter parameter)
+    private static NamedArray Read(CheckpointTensors tensors, Parameter parameter, double strength)
     {
         var values = new float[parameter.Size];
         tensors.Read(parameter.Name, 0, values);
+        if (parameter.Role == ParameterRole.AdapterUp)
+            TensorPrimitives.Multiply(values, (float)strength, values);
         return new NamedArray(parameter.Name, parameter.Shape, values);
     }
 

@@ -10,7 +10,10 @@ public static class GgufExport
     /// <param name="model">The model folder.</param>
     /// <param name="adapter">The folder of an adapter, which is merged into the weights; or null.</param>
     /// <exception cref="InvalidDataException">A folder is damaged, or llama.cpp would compute different results from the model.</exception>
-    public static void Write(string model, string? adapter, GgufType type, string target)
+    public static void Write(string model, string? adapter, GgufType type, string target) =>
+        Write(model, adapter, type, target, strength: 1);
+
+    internal static void Write(string model, string? adapter, GgufType type, string target, double strength)
     {
         ModelFolder.CheckSeal(model);
         var config = ModelFolder.WithEndOf(adapter, model, ModelFolder.ReadConfig(model));
@@ -39,7 +42,8 @@ public static class GgufExport
         if (JudgeCard.Pack(adapter ?? model) is { } judge)
             keys.Add(GgufFolder.JudgeKey, judge);
         using var weights = ModelFolder.OpenWeights(model, config);
-        var tensors = GgufTensors.Of(config, family, AdapterDeltas.Sources(weights, config, adapter is null ? null : new(adapter, config)));
+        var merged = adapter is null ? null : new AdapterDeltas(adapter, config, strength);
+        var tensors = GgufTensors.Of(config, family, AdapterDeltas.Sources(weights, config, merged));
         AtomicFolder.WriteFile(target, file => GgufFile.Write(file, keys, [.. tensors.Select(t => (t, TypeOf(t, type)))]));
     }
 

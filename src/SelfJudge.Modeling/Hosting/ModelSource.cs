@@ -19,6 +19,9 @@ public sealed record ModelSource(string? Folder, InitialModel? Initial, string? 
     public bool? Thinking { get; init; }
 
     internal int? Revision { get; init; }
+
+    /// <summary>The factor of an adapter; null leaves it as it was trained.</summary>
+    internal double? Strength { get; init; }
 }
 
 /// <summary>A model with random weights drawn from the seed, and its tokenizer.</summary>

@@ -206,7 +206,9 @@ internal sealed class ModelStore(ModelHostOptions options, HostDevice device, Ti
             var @base = Find(baseId);
             if (@base.Model.Adapter is not null)
                 throw new ArgumentException($"model '{id}': '{baseId}' is an adapter itself; an adapter stands on whole weights");
-            var adapter = AdapterFolder.Read(folder, @base.Model.Config, device.Torch);
+            var adapter = source.Strength is { } strength
+                ? new AdapterDeltas(folder, @base.Model.Config, strength).Load(@base.Model.Config, device.Torch)
+                : AdapterFolder.Read(folder, @base.Model.Config, device.Torch);
             // A template that the base brings, or that was made for it, is the adapter's too.
             return NewModel(id, @base.Weights, adapter, @base.Encoder.Tokenizer,
                 named == DialogueTemplate.Auto || named == @base.Encoder.Dialogue.Name ? @base.Encoder.Dialogue

@@ -30,7 +30,7 @@ internal static class HostCalls
     public static ModelSource ToSource(this ModelReference model) =>
         new(model.Folder, model.Initial?.ToInitialModel(), model.BaseId, model.DialogueTemplate, model.MaxLength, model.MaxActiveSequences,
             model.Date)
-        { Thinking = model.Thinking, Revision = model.Revision };
+        { Thinking = model.Thinking, Revision = model.Revision, Strength = model.Strength };
 
     private static InitialModel ToInitialModel(this InitialModelSettings s) => new(new DecoderConfig
     {

@@ -116,7 +116,7 @@ internal sealed class ServedModels : IDisposable
     private static SubmittedModel Resolve(ServedModel served)
     {
         var model = NamedModel.Resolve(served.Model, served.Template, served.JudgeTemplate, served.Adapter, null).Uncut()
-            .Thinking(served.Thinking).GradedBy(served.Graders);
+            .Thinking(served.Thinking).AtStrength(served.Strength).GradedBy(served.Graders);
         model = served.Judge.AppliedTo(model, isNeeded: served.Samples > 1);
         return served.UsesGenerationConfig ? GenerationConfig.AppliedTo(model) : model;
     }
