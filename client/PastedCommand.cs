@@ -1,9 +1,9 @@
-using System.Text.RegularExpressions;
+using SelfJudge.Answering;
 
 namespace SelfJudge.Client;
 
 /// <summary>Commands that a person can copy from a message into a shell.</summary>
-internal static partial class PastedCommand
+internal static class PastedCommand
 {
     /// <summary>The name of the program where it is on the path.</summary>
     public const string Name = "selfjudge";
@@ -12,13 +12,9 @@ internal static partial class PastedCommand
     public static string Of(params string[] arguments) => string.Join(' ', arguments.Prepend(Program()).Select(Quoted));
 
     /// <summary>One word for a POSIX shell.</summary>
-    public static string Quoted(string word) =>
-        Plain().IsMatch(word) ? word : $"'{word.Replace("'", @"'\''", StringComparison.Ordinal)}'";
+    public static string Quoted(string word) => ShellWord.Of(word);
 
     private static string Program() => Path.GetFileName(Environment.ProcessPath) != Name
         || (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator).Any(f => File.Exists(Path.Combine(f, Name)))
         ? Name : Environment.ProcessPath!;
-
-    [GeneratedRegex(@"\A[\w./:@%+,-]+\z")]
-    private static partial Regex Plain();
 }

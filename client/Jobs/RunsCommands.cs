@@ -88,11 +88,15 @@ internal static class RunsCommands
     private static async Task Show(RunFolder folder)
     {
         var summary = RunSummary.Read(folder);
-        Say(folder.Name, summary.State == RunSummary.InCluster ? await RunList.AskCluster(folder) : summary.State,
+        var isAsking = summary.State == "running" && LabelView.Read(folder) is { IsComplete: false, Open.Count: > 0 };
+        var state = isAsking ? "waiting for labels" : summary.State;
+        Say(folder.Name, state == RunSummary.InCluster ? await RunList.AskCluster(folder) : state,
             summary.Stage.Length == 0 ? ", before its first step" : $", {summary.Stage} {summary.Position}",
             File.Exists(folder.Result) ? new Dictionary<string, double>() : summary.Figures);
         if (File.Exists(folder.Result))
             ResultView.Print(RunResult.Load(folder.Result), folder.Path, folder.Report);
+        else
+            LabelView.PrintSaved(folder);
     }
 
     private static void PrintJson(RunRow row, string? result) => JsonOption.Print(row with { Result = JsonNode.Parse(result ?? "null") });
@@ -118,7 +122,8 @@ internal static class RunsCommands
             var folder = connection.Folder;
             try
             {
-                return await RunExecutor.Follow(connection.Grain, folder, connection.GetStatus, cancellation);
+                var server = RunAddress.Find(folder)?.Dashboard is [_, ..] address ? new Uri(address) : null;
+                return await RunExecutor.Follow(connection.Grain, folder, connection.GetStatus, cancellation, server);
             }
             catch (Exception e) when (connection.IsByFolder && e is OrleansException or TimeoutException)
             {
@@ -176,11 +181,15 @@ internal static class RunsCommands
         var device = new DeviceOptions();
         var detach = new Option<bool>("--detach") { Description = "Hand the run to the cluster, print how to follow it, and exit." };
         var command = new Command("resume", "Continue a run or a batch that was cancelled, failed or killed.") { run, detach };
+        var labels = new LabelGoalOptions();
+        var pages = new PagesOptions();
+        labels.AddTo(command);
+        pages.AddTo(command);
         cluster.AddTo(command);
         device.AddTo(command);
         command.SetAction(async (parse, cancellation) =>
         {
-            if (BatchCommands.IsMeant(parse.GetValue(run)!))
+            if (BatchCommands.IsMeant(parse.GetValue(run)!) && !labels.AreGiven(parse))
                 return await new BatchCommands(cluster.OrLocal(parse), parse.GetValue(run)!).Resume();
             var named = parse.GetValue(detach) ? cluster.OrLocal(parse) : cluster.Resolve(parse);
             var computing = device.Resolve(parse, named);
@@ -191,9 +200,17 @@ internal static class RunsCommands
                 throw new UserError($"no run was ever started in {folder.Path}: it has a recipe.yaml, but no "
                     + $"{Path.GetFileName(folder.Marker)}; start one by 'train --recipe {folder.Recipe}', with --out for another folder");
             RunMarker.Check(folder, RunMarker.Run);
+            var recipe = RecipeFile.LoadOfRun(folder.Recipe);
+            if (labels.AreGiven(parse))
+            {
+                labels.Apply(parse, folder, recipe);
+                // Whoever executes the run reads the new number by itself.
+                if ((await RunList.ReadRow(folder)).State.Split(' ')[0] is "running" or "waiting")
+                    return RunExecutor.Succeeded;
+            }
             await CheckClusterIsDone(folder, named);
-            return await RunExecutor.Execute(RecipeFile.LoadOfRun(folder.Recipe), folder, named, computing,
-                parse.GetValue(CommandLineProgram.Verbose), cancellation, parse.GetValue(detach));
+            return await pages.Serve(parse, server => RunExecutor.Execute(recipe, folder, named, computing,
+                parse.GetValue(CommandLineProgram.Verbose), cancellation, parse.GetValue(detach), server), cancellation);
         });
         return command;
     }

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using SelfJudge.Answering;
 using SelfJudge.Answering.Models;
+using SelfJudge.Client.Sessions;
 using SelfJudge.CommandLine;
 using SelfJudge.Hosting;
 using SelfJudge.Preferences.Settings;
@@ -46,6 +47,8 @@ internal sealed class PagesOptions
 
     private static async Task Keep(PagesServer pages, CancellationToken cancellation)
     {
+        await using var hosts = new LazySession(null, DeviceChoice.Default, verbose: false);
+        pages.Catalog.OpenHosts = hosts.Grains;
         Console.WriteLine($"pages at {PageKey.Link(pages.Address)} until Ctrl-C");
         await Task.Delay(Timeout.Infinite, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }

@@ -19,22 +19,24 @@ internal sealed class RunStop : IDisposable
     public void Dispose()
     {
         _registration.Dispose();
-        Termination.IsExplained = false;
+        // The silo takes a moment to stop, which needs no word after "cancelled".
+        Termination.IsExplained = Termination.IsRequested;
     }
 
     private static async Task Stop(IRunGrain run, RunFolder folder)
     {
         await run.Cancel();
         if (await run.GetStatus() is { State: RunState.Cancelling } status)
-            RunView.Say(Message(status, new CheckpointStore(folder.Checkpoints, 0).NewestStep));
+            RunView.Say(Message(status, new CheckpointStore(folder.Checkpoints, 0).NewestStep, File.Exists(folder.Labels)));
     }
 
-    internal static string Message(RunStatus status, long? checkpoint)
+    internal static string Message(RunStatus status, long? checkpoint, bool hasLabels = false)
     {
         var awaited = !status.Stages.Contains(status.Stage) ? $"waiting for the {status.Stage}, with which the run ends"
             : status.StageSteps == 0 || status.Step >= status.StageSteps ? $"stopping at the end of {status.Stage}"
             : $"stopping at the end of step {status.Step + 1} of {status.Stage}";
-        return $"{awaited}; {Termination.AtOnce}: "
-            + $"{(checkpoint is { } step ? $"checkpoint step-{step} is on disk" : "no step is on disk yet")}";
+        var saved = checkpoint is { } step ? $"checkpoint step-{step} is on disk"
+            : hasLabels ? "all labels are on disk" : "no step is on disk yet";
+        return $"{awaited}; {Termination.AtOnce}: {saved}";
     }
 }

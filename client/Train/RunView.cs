@@ -104,7 +104,7 @@ internal static class RunView
         if (!s.Stages.Contains(s.Stage) && !IsOver(s.State))
             table.AddRow($"[bold]{Markup.Escape(s.Stage)}[/]", "", "", "");
         var t = s.Triplets;
-        return table.Caption($"{s.State.ToString().ToLowerInvariant()} · {s.Seconds:0} s"
+        return table.Caption($"{(s.Waiting is null ? s.State.ToString().ToLowerInvariant() : "waiting")} · {s.Seconds:0} s"
             + (s.Phase is { } phase ? $" · {Markup.Escape(Told(phase))}"
                 : IsClosing(s) ? $" · {Closing}" : s.SecondsLeft is { } left ? $" · {left:0} s left in this stage" : "")
             + (s.TokensPerSecond > 0 ? $" · {s.TokensPerSecond:#,0} tokens/s" : "")

@@ -20,9 +20,9 @@ internal sealed class LabelWait(string runId, RunFolder folder, StageRecipe stag
         // Without a judge to learn from, a step would be wasted. After the last step, a label would be.
         if (ofProbe is null && !stage.Teacher!.Wait && step < stage.Steps && last.GetValueOrDefault(Lesson.Trusted) == 1)
             return true;
-        var book = new LabelBook(folder);
-        var asked = book.Questions().FindAll(question => question.Stage == stage.Name && question.Step < step);
-        while (!isToEnd() && (ofProbe is null ? book.Open(asked).Count > 0 : await ofProbe(step)))
+        var asked = new LabelBook(folder).Questions().FindAll(question => question.Step < step);
+        bool IsAnyOpen() => new Labelling(folder, stage, isOfProbe: false, asked) is { IsComplete: false, Open.Count: > 0 };
+        while (!isToEnd() && (ofProbe is null ? IsAnyOpen() : await ofProbe(step)))
         {
             tell($"waiting for labels at the page /runs/{runId}/label");
             await Task.Delay(LookPeriod, time);

@@ -36,6 +36,12 @@ public sealed record RunFolder(string Path)
     /// <summary>What its teachers were asked, and what they answered.</summary>
     internal string Questions => In("questions.jsonl");
     internal string Labels => In("labels.jsonl");
+
+    /// <summary>How many labels a person has decided to give, if that is not the recipe's number.</summary>
+    internal string LabelGoals => In("label-goals.jsonl");
+
+    /// <summary>How well the probe agreed with a person after each pick.</summary>
+    internal string LabelFits => In("label-fits.jsonl");
     public string Stages => In("stages");
     public string StageResults => In("stages.json");
     /// <summary>Every answer of the evaluation.</summary>

@@ -3,7 +3,6 @@ using SelfJudge.Modeling.Sampling;
 using SelfJudge.Modeling.Tokenizers;
 using SelfJudge.Preferences.Data;
 using SelfJudge.Preferences.Judging;
-using SelfJudge.Preferences.Methods;
 using SelfJudge.Preferences.Randomness;
 using SelfJudge.Runs.Models;
 using SelfJudge.Runs.Teaching;
@@ -22,11 +21,12 @@ internal sealed class LabelDesk(StageContext context, StageJudge judge) : IStage
     private static readonly TimeSpan LookPeriod = TimeSpan.FromMilliseconds(250);
 
     private readonly LabelBook _book = new(context.Folder);
-    private readonly TeacherRecipe _teacher = context.Stage.Teacher!;
+    private readonly LearningCurve _curve = new(context.Folder, context.Stage.Name);
     private Task[] _loops = [];
     private volatile List<LabelQuestion> _questions = [];
     private volatile bool _isStopped;
-    private volatile int _learned, _step;
+    private volatile Learned? _learned;
+    private volatile int _step;
     private int _nextPrompt, _inVain;
 
     public string? Warning { get; private set; }
@@ -43,16 +43,24 @@ internal sealed class LabelDesk(StageContext context, StageJudge judge) : IStage
     public bool IsAwaited(int step)
     {
         Array.Find(_loops, loop => loop.IsFaulted)?.GetAwaiter().GetResult();
-        return _learned < (_teacher.Wait || 2 * step > context.Stage.Steps ? _teacher.Labels : (_teacher.Labels + 1) / 2);
+        if (_learned is not var (labels, hasTaste))
+            return true;
+        // Without a preference the probe would judge by relevance alone, which nobody has asked for.
+        if (labels.IsComplete && !hasTaste)
+            throw new DataException($"stage {context.Stage.Name}: all {labels.Given} labels are ties, so there is no "
+                + "taste to learn. Decide on one style, and pick the answer that has more of it, however slightly. "
+                + $"Resume with --labels {2 * labels.Given} to get more pairs");
+        return !hasTaste || labels.Given < labels.NeededFor(step);
     }
 
     public Task<Lesson> Teach(StageProgress progress, IReadOnlyList<TripletBatch> batches, Func<string, IGrader> graders,
         CancellationToken cancellation)
     {
         _step = progress.Step + 1;
-        var learned = _learned;
+        var labels = _learned!.Labels;
+        var learned = labels.Given;
         var trust = judge.Trust!;
-        if (!trust.IsTrusted && learned >= _teacher.Labels)
+        if (!trust.IsTrusted && labels.IsComplete)
             Warning = $"stage {context.Stage.Name}: the labels do not show that the probe is better than chance. It learns a style more "
                 + "easily than facts. The less it has learned, the more relevance alone decides";
         return Task.FromResult(new Lesson([], [], new HashSet<int>(), learned,
@@ -71,18 +79,22 @@ internal sealed class LabelDesk(StageContext context, StageJudge judge) : IStage
             await work();
     }
 
+    private Labelling Read() => new(context.Folder, context.Stage, isOfProbe: true, _questions);
+
     private async Task Refit()
     {
-        var labels = _book.Labels(_questions);
-        await judge.Learn(labels);
-        _learned = labels.Count(labelled => !labelled.IsSkipped);
+        var labels = Read();
+        await judge.Learn(labels.Labels);
+        var trust = judge.Trust!;
+        if (labels.Picks != _learned?.Labels.Picks && trust.Accuracy is { } agreement)
+            _curve.Add(labels.Picks, agreement.Mean);
+        _learned = new Learned(labels, HasTaste: labels.Picks > 0 || trust.Prompts > 0);
     }
 
     private async Task Restock()
     {
-        var labels = _book.Labels(_questions);
-        var missing = _teacher.Labels - labels.Count(labelled => !labelled.IsSkipped);
-        if (missing <= 0 || _questions.Count - labels.Count >= Math.Min(Stock, missing + Spare))
+        var labels = Read();
+        if (labels.IsComplete || labels.Open.Count >= Math.Min(Stock, labels.Wanted - labels.Given + Spare))
             return;
         var drawn = await Task.WhenAll(Enumerable.Range(_nextPrompt, _questions.Count == 0 ? AtFirst : AtOnce).Select(Draw));
         _nextPrompt += drawn.Length;
@@ -112,4 +124,6 @@ internal sealed class LabelDesk(StageContext context, StageJudge judge) : IStage
         return new LabelQuestion($"{stage.Name}/{_step}/{index}", stage.Name, _step, index, IsRandom: true, prompt, asked.Prompt,
             [.. samples.Select(s => new AskedSample(answers?.AnswerOf(s.Ids) ?? encoder.Tokenizer.Decode(s.Ids), s.Ids, Grade: 0))]);
     }
+
+    private sealed record Learned(Labelling Labels, bool HasTaste);
 }

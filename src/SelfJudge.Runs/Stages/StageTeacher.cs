@@ -46,7 +46,9 @@ internal sealed class StageTeacher : IStageTeacher
         CancellationToken cancellation)
     {
         var step = progress.Step + 1;
-        foreach (var question in _choice.Choose(step, batches, _questions.FindAll(asked => asked.Step <= step), i => PromptOf(step, i)))
+        var hasEnough = _teacher.IsPerson && new Labelling(_context.Folder, Stage, isOfProbe: false, _questions).IsComplete;
+        var asked = _questions.FindAll(question => question.Step <= step);
+        foreach (var question in hasEnough ? [] : _choice.Choose(step, batches, asked, i => PromptOf(step, i)))
         {
             _book.Add(question);
             _questions.Add(question);

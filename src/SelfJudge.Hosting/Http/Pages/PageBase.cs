@@ -63,6 +63,9 @@ public sealed partial class JudgePage;
 /// <summary>A page on which a person labels pairs for a run, one at a time.</summary>
 public sealed partial class LabelPage;
 
+/// <summary>The end of the label page, where a person tries the trained model.</summary>
+public sealed partial class ModelTrial;
+
 /// <summary>A page for prompting a served model and watching its tournament.</summary>
 public sealed partial class PlayPage;
 

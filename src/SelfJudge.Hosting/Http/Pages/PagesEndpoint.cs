@@ -36,6 +36,7 @@ internal static class PagesEndpoint
     public static void MapAssets(this IEndpointRouteBuilder pages)
     {
         pages.MapGet("/play.js", () => Results.Text(Resource("play.js"), "text/javascript"));
+        pages.MapGet("/label.js", () => Results.Text(Resource("label.js"), "text/javascript"));
         pages.MapGet("/charts.js", () => Results.Text(Resource("charts.js"), "text/javascript"));
         pages.MapGet("/pages.css", () => Results.Text(ReportStyle.Css + Resource("pages.css"), "text/css"));
         pages.MapGet("/pages.js", () => Results.Text(Resource("pages.js"), "text/javascript"));

@@ -4,7 +4,7 @@ import { draw } from "/charts.js";
 const live = document.getElementById("live");
 const notice = document.getElementById("notice");
 const root = document.documentElement;
-let events, token;
+let events, token, lastPost;
 
 // Changes only what differs, so that focus, scrolling, open details and typed text stay.
 function update(old, fresh) {
@@ -29,8 +29,8 @@ function follow() {
   if (!live?.checked || document.hidden) return;
   const own = (events = new EventSource(location.href));
   own.onerror = () => {
-    if (document.querySelector("[data-final]")) return own.close();
-    tell("The connection is lost, so this is an earlier state. If the program has ended, 'selfjudge ui' shows its runs.");
+    tell(document.querySelector("[data-lost]")?.dataset.lost
+      ?? "The connection is lost, so this is an earlier state. If the program has ended, 'selfjudge ui' shows its runs.");
     // A browser tries again by itself, unless the server answered with an error.
     if (own.readyState === EventSource.CLOSED) setTimeout(() => own === events && follow(), 3000);
   };
@@ -41,9 +41,9 @@ function follow() {
   };
 }
 
-async function request(post, body) {
+export async function request(post, body, signal) {
   // The password that a browser remembers is good for looking only. Without tokens, a cookie may hold the user's key.
-  const send = (headers, credentials = "omit") => fetch(post, { method: "POST", credentials, headers, body });
+  const send = (headers, credentials = "omit") => fetch(post, { method: "POST", credentials, headers, body, signal });
   let answer = await send({ "X-Requested-With": "pages" });
   if (answer.status === 403) answer = await send({ "X-Requested-With": "pages" }, "same-origin");
   if (answer.status === 401) answer = await send({ Authorization: `Bearer ${(token ??= prompt("Your token"))}` });
@@ -69,9 +69,16 @@ async function submit(form, button) {
 
 async function act({ post, ask, then }) {
   if (!post || (ask && !confirm(ask))) return;
+  const isRepeated = post === lastPost;
+  lastPost = post;
   const answer = await request(post);
-  // A second key press on a pair that has just been labelled.
-  if (answer.status === 409 && post.includes("/label?")) return;
+  if (post.includes("/label?")) {
+    // The same key pressed twice needs no remark, but a pick that lost against another does.
+    const isLate = answer.status === 409;
+    const remark = isLate && !isRepeated ? `That was not taken: ${await answer.text()}` : "";
+    document.getElementById("remark")?.replaceChildren(remark);
+    if (isLate) return;
+  }
   if (!answer.ok) throw new Error((await answer.text()) || "Your token does not allow that.");
   if (then || !live) return location.assign(then ?? location.pathname);
   live.checked = true;
@@ -92,6 +99,7 @@ document.getElementById("theme").addEventListener("click", switchTheme);
 document.addEventListener("click", ({ target }) => act(target.closest("[data-post]")?.dataset ?? {}).catch(error => alert(error.message)));
 document.addEventListener("keydown", event => {
   if (event.repeat || event.altKey || event.ctrlKey || event.metaKey) return;
+  if (event.target.matches("textarea, input:not([type=checkbox])")) return;
   document.querySelector(`[aria-keyshortcuts="${CSS.escape(event.key)}" i]`)?.click();
 });
 document.addEventListener("submit", event => {
