@@ -18,5 +18,5 @@ internal sealed class ConsoleNotes : IDisposable
         Notes.Said -= Say;
     }
 
-    private static void Say(string note) => Console.Error.WriteLine(note);
+    private static void Say(string note) => Console.Error.WriteWrapped(note);
 }

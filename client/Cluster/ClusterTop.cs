@@ -33,7 +33,7 @@ internal static class ClusterTop
             else if (parse.GetValue(once) || !AnsiConsole.Profile.Capabilities.Interactive)
                 AnsiConsole.Write(Draw(first));
             else
-                await AnsiConsole.Live(Draw(first)).StartAsync(async live =>
+                await AnsiConsole.Live(Draw(first)).Cropping(VerticalOverflowCropping.Bottom).StartAsync(async live =>
                 {
                     while (!cancellation.IsCancellationRequested)
                     {

@@ -42,7 +42,7 @@ internal static class DemoCommand
         {
             _ = OutputPlace.Folder(parse.GetValue(output) ?? RunNames.Root);
             var computing = device.Resolve(parse, null);
-            var name = parse.GetValue(quick) ? "demo-quick" : "demo";
+            var name = parse.GetValue(quick) ? "demo-short" : "demo";
             var verbose = parse.GetValue(CommandLineProgram.Verbose);
             if (parse.GetValue(quick))
                 Console.WriteLine("--quick: fewer steps and prompts; its figures are not the demo's");

@@ -5,6 +5,7 @@ using SelfJudge.Client.Outputs;
 using SelfJudge.Client.Sessions;
 using SelfJudge.Client.SharedOptions;
 using SelfJudge.Hosting;
+using SelfJudge.Runs.Folders;
 
 namespace SelfJudge.Client.Jobs;
 
@@ -23,7 +24,7 @@ internal static class JobsCommands
             var rows = called is null ? [] : await RowsOf(called);
             foreach (var run in await RunList.OfThisMachine(except: rows.Select(row => row.Id)))
                 rows.Add(new JobRow(run.Id, JobKind.Run, run.Row.Run, run.Row.State,
-                    run.Row.Steps > 0 ? $"{run.Row.Stage} {run.Row.Step}/{run.Row.Steps}" : ""));
+                    run.Row.Steps > 0 ? $"{run.Row.Stage} {run.Row.Step}/{run.Row.Steps}" : "", Began: BeganIn(run.Row.Folder)));
             if (parse.GetValue(json))
                 JsonOption.Print(rows);
             else if (rows.Count > 0)
@@ -71,7 +72,7 @@ internal static class JobsCommands
 
     private static string[] CellsOf(JobRow row) =>
     [
-        row.Kind == JobKind.Batch ? row.Id : row.Name, $"{row.Kind}".ToLowerInvariant(), row.Kind == JobKind.Batch ? row.Name : "",
+        row.Kind == JobKind.Batch ? row.Id : row.Name, $"{row.Kind}".ToLowerInvariant(), row.Name,
         row.IsWaiting || row.State.StartsWith("waiting", StringComparison.Ordinal) ? "waiting"
             : row.State.StartsWith(RunSummary.InCluster, StringComparison.Ordinal) ? "no answer" : row.State,
         row.Progress, row.Began?.ToLocalTime() is not { } began ? "" : began.Date == DateTime.Today ? $"{began:HH:mm}" : $"{began:MM-dd}",
@@ -86,9 +87,12 @@ internal static class JobsCommands
         var served = (await session.Grains.GetGrain<IClusterViewGrain>(0).Look()).Served;
         return [.. jobs.OrderBy(job => !job.IsActive).Select(job => new JobRow(job.Id, job.Kind, job.Name,
             $"{job.State}".ToLowerInvariant(), ProgressOf(job), job.Waiting is not null,
-            Array.Find(batches, batch => batch.Id == job.Id)?.Created)),
+            Array.Find(batches, batch => batch.Id == job.Id)?.Created ?? BeganIn(runs.FirstOrDefault(run => run.RunId == job.Id)?.Folder))),
             .. served.Select(model => new JobRow(model.Name, JobKind.Served, model.Name, "serving", $"{model.CallsPerSecond:0.0}/s"))];
     }
+
+    private static DateTimeOffset? BeganIn(string? folder) =>
+        folder is not null && new FileInfo(new RunFolder(folder).Recipe) is { Exists: true } recipe ? recipe.LastWriteTimeUtc : null;
 
     private static string ProgressOf(JobSummary job) => job switch
     {

@@ -118,6 +118,11 @@ internal static class RunsCommands
             Termination.IsExplained = true; // nothing but the watching stops
             if (run.Batch(parse) is { } batch)
                 return await batch.Watch(cancellation);
+            if (run.Folder(parse) is { } ended && File.Exists(ended.Result))
+            {
+                RunEnding.Print(RunResult.Load(ended.Result), ended);
+                return RunExecutor.Succeeded;
+            }
             await using var connection = await run.Connect(parse);
             var folder = connection.Folder;
             try

@@ -6,7 +6,7 @@ using Spectre.Console;
 
 namespace SelfJudge.Client.Train;
 
-/// <summary>Prints what a run came to.</summary>
+/// <summary>Prints all that a run came to, for <c>show</c>.</summary>
 internal static class ResultView
 {
     private const int ShownExamples = 3;
@@ -19,14 +19,13 @@ internal static class ResultView
         {
             AnsiConsole.Write(Policies(result));
             // Under the oracle's wide table it is the caption.
-            if (result.EvaluationJudge is { Name: not JudgeRef.Oracle.Word } judged)
-                Console.WriteLine($"{result.Policies[0].NPrompts} held-out prompts, judged by {judged.Description}; win rate against "
-                    + $"{Baseline(result)}, ties as half");
+            if (result.EvaluationJudge is { Name: not JudgeRef.Oracle.Word })
+                Say(Basis(result));
             if (result.EvaluationJudge is { InconsistentRate: { } share, Scores: null } inconsistent)
             {
                 var decided = inconsistent.InconsistentPairs == InconsistentPairs.Mean
                     ? "the mean over both orders decides them" : "they are ties";
-                Console.WriteLine($"inconsistent: on {share * 100:0.0} % of the {inconsistent.Judged} pairs judged the two orders "
+                Say($"inconsistent: on {share * 100:0.0} % of the {inconsistent.Judged} pairs judged the two orders "
                     + $"disagree; {decided}");
             }
         }
@@ -45,25 +44,25 @@ internal static class ResultView
         {
             var principles = (judge.AccuracyByPrinciple ?? new Dictionary<string, double>())
                 .Select(p => $"; {p.Key.Replace('_', ' ')} {p.Value:0.000}");
-            Console.WriteLine($"judge {judge.Stage}: accuracy {judge.Accuracy:0.000} on held-out pairs, swap consistency "
+            Say($"judge {judge.Stage}: accuracy {judge.Accuracy:0.000} on held-out pairs, swap consistency "
                 + $"{judge.SwapConsistency:0.000}{string.Concat(principles)}");
             if (judge.AccuracyCi95 is [var low, var high])
-                Console.WriteLine($"  95 %: {low:0.000}–{high:0.000} on {judge.Pairs} pairs{AccuracyText.Baselines(judge.LengthBaseline)}");
+                Say($"  95 %: {low:0.000}–{high:0.000} on {judge.Pairs} pairs{AccuracyText.Baselines(judge.LengthBaseline)}");
         }
         foreach (var check in result.JudgeChecks)
-            Console.WriteLine($"{check.Stage}'s judge is {check.Judge}: accuracy {check.Accuracy:0.000} "
+            Say($"{check.Stage}'s judge is {check.Judge}: accuracy {check.Accuracy:0.000} "
                 + $"({check.AccuracyCi95[0]:0.000}–{check.AccuracyCi95[1]:0.000}) on {check.PairsText} before training, swap "
                 + $"consistency {check.SwapConsistency:0.000}{AccuracyText.Baselines(check.LengthBaseline)}"
                 + $"{(check.Warning is null ? "" : $"; warning: {check.Warning}")}");
         foreach (var value in result.Health.Where(h => !h.IsHealthy))
-            Console.WriteLine($"suspicious: {value.Stage}, {value.Measure}: {value.Value:0.000}, where healthy is {value.Healthy}");
+            Say($"suspicious: {value.Stage}, {value.Measure}: {value.Value:0.000}, where healthy is {value.Healthy}");
         foreach (var most in result.SelfRejection.Where(r => r.Recovery is not null).GroupBy(r => r.Policy).Select(g => g.MaxBy(r => r.N)!))
-            Console.WriteLine($"{most.Policy} chooses among {most.N} samples: {most.Recovery * 100:0} % of the way from a random one to "
+            Say($"{most.Policy} chooses among {most.N} samples: {most.Recovery * 100:0} % of the way from a random one to "
                 + $"the best, by the oracle; rank correlation {most.RankCorrelation:0.00}, {most.TieRate * 100:0} % of matches without a "
                 + "winner");
         var t = result.Triplets;
         if (t != TripletCounts.None)
-            Console.WriteLine($"triplets: {t.Made} made, {t.Trained} trained, {t.IdenticalSkipped} identical skipped, "
+            Say($"triplets: {t.Made} made, {t.Trained} trained, {t.IdenticalSkipped} identical skipped, "
                 + $"{(t.InconsistentSkipped > 0 ? $"{t.InconsistentSkipped} inconsistent skipped, " : "")}{t.StaleRefused} stale refused, "
                 + $"{t.DuplicatesDropped} duplicates dropped");
         // Last, where people look.
@@ -73,11 +72,11 @@ internal static class ResultView
         if (headline.IsJudgeDoubtful)
             AnsiConsole.MarkupLineInterpolated($"[bold red]{headline.Judge}[/]");
         else if (result.Teaching is not null)
-            Console.WriteLine(headline.Judge);
+            Say(headline.Judge);
         if (headline.Remedy is { } remedy)
-            Console.WriteLine(remedy);
-        Console.WriteLine($"total {result.TotalSeconds:0} s; everything is in {folder}");
-        Console.WriteLine($"report: {report}");
+            Say(remedy);
+        Say($"total {result.TotalSeconds:0} s; everything is in {folder}");
+        Say($"report: {report}");
     }
 
     /// <summary>Prints what several seeds came to.</summary>
@@ -90,10 +89,19 @@ internal static class ResultView
         }));
         AnsiConsole.Write(table.Caption($"means over the seeds {string.Join(", ", result.Seeds)}, with Student's intervals over them"));
         if (result.JudgeAccuracy is { } judge)
-            Console.WriteLine($"judge accuracy {judge.Mean:0.000} ({judge.Low:0.000}–{judge.High:0.000})"
+            Say($"judge accuracy {judge.Mean:0.000} ({judge.Low:0.000}–{judge.High:0.000})"
                 + AccuracyText.Baselines(result.LengthBaseline));
-        Console.WriteLine($"seconds per run {result.TotalSeconds.Mean:0} ({result.TotalSeconds.Low:0}–{result.TotalSeconds.High:0})");
+        Say($"seconds per run {result.TotalSeconds.Mean:0} ({result.TotalSeconds.Low:0}–{result.TotalSeconds.High:0})");
     }
+
+    /// <summary>On what the win rates of an evaluated run rest.</summary>
+    public static string Basis(RunResult result)
+    {
+        var judge = result.EvaluationJudge is { Name: not JudgeRef.Oracle.Word } other ? $"judged by {other.Description}" : "gold oracle";
+        return $"{result.Policies[0].NPrompts} held-out prompts, {judge}; win rate against {Baseline(result)}, ties as half";
+    }
+
+    private static void Say(string line) => Console.Out.WriteWrapped(line);
 
     private static string Baseline(RunResult result) =>
         EvaluationRecipe.Called(RecipeFile.ParseOfRun(result.Recipe, "recipe").Evaluation!.Baseline!);
@@ -108,9 +116,7 @@ internal static class ResultView
             $"{p.Repetition:0.000}",
         ]));
         return result.EvaluationJudge is { Name: not JudgeRef.Oracle.Word } ? table
-            : table.Caption(
-            $"{result.Policies[0].NPrompts} held-out prompts, gold oracle; "
-                + $"win rate against {Markup.Escape(Baseline(result))}, ties as half");
+            : table.Caption(Markup.Escape(Basis(result)));
     }
 
     // On a narrow terminal whole columns go, the least needed first, so that names stay whole. The report has them all.

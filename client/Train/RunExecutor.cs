@@ -105,7 +105,7 @@ internal static class RunExecutor
         switch (status.State)
         {
             case RunState.Completed:
-                ResultView.Print(RunResult.FromJson((await run.GetResult())!), folder.Path, folder.Report);
+                RunEnding.Print(RunResult.FromJson((await run.GetResult())!), folder);
                 return Succeeded;
             case RunState.Cancelled:
                 // On the same port, an open label page connects again.
@@ -116,7 +116,7 @@ internal static class RunExecutor
                 return Cancelled;
             case RunState.Failed:
                 var made = Directory.Exists(folder.Path) ? $"\nwhat it made is in {folder.Path}; {WhatNext(status, folder)}" : "";
-                await Console.Error.WriteLineAsync($"the run failed: {status.Message}{made}");
+                Console.Error.WriteWrapped($"the run failed: {status.Message}{made}");
                 return Failed;
             default:
                 Console.WriteLine($"run {folder.Name} goes on");

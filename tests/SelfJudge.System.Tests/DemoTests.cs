@@ -49,13 +49,16 @@ public sealed class DemoTests : IDisposable
             Assert.Equal(150, (int)policy["n_prompts"]!);
         });
 
+        double WinRate(string name) => (double)policies.Single(p => (string)p!["name"]! == name)!["win_rate"]!;
+        Assert.True(WinRate("Self-Judge") > WinRate("JSFT"));
+
         var triplets = result["triplets"]!;
         long Count(string key) => (long)triplets[key]!;
         Assert.True(Count("trained") > 0);
         Assert.Equal(Count("made"), Count("trained") + Count("stale_refused"));
         Assert.Equal((0, 0), (Count("stale_refused"), Count("duplicates_dropped")));
-        // Two stages of 25 steps play one match for each of 32 prompts.
-        Assert.Equal(2 * 25 * 32, Count("made") + Count("identical_skipped"));
+        // Two stages of 25 steps make one triplet for each of 16 prompts.
+        Assert.Equal(2 * 25 * 16, Count("made") + Count("identical_skipped"));
         Assert.Equal(Count("trained"), (await SmallRun.Triplets(Run)).Count);
 
         foreach (var file in new[] { "report.html", "metrics.jsonl", "triplets.parquet", "recipe.yaml", "final/config.json",

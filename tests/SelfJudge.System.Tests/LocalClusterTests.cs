@@ -58,7 +58,7 @@ public sealed class LocalClusterTests : IAsyncDisposable
         await Succeed(SmallRun.Train(run, ["--cluster", "local", "--detach", .. SmallRun.Set("stages.JSFT.steps=100000")]));
         await Until(() => Task.FromResult(SmallRun.NewestCheckpoint(run) > 0));
         await Succeed("resume", batch);
-        Assert.Matches($"(?s) run +run +running .* {batch} +batch +prompts.jsonl +running", await Succeed("jobs"));
+        Assert.Matches($"(?s) run +run +run +running .* {batch} +batch +prompts.jsonl +running", await Succeed("jobs"));
 
         // With the first silo go the membership and all others.
         var before = Processes();

@@ -170,7 +170,7 @@ public sealed class RunFoldersTests(UninterruptedRun uninterrupted) : IDisposabl
         Assert.StartsWith($"{_folder["runs/result/result.json"]}: the result was damaged after it was written (", result.Errors,
             StringComparison.Ordinal);
         await AssertFails($"no process is executing run address: it is completed; 'show {_folder["runs/address"]}' prints its result",
-            "watch", "address");
+            "cancel", "address");
     }
 
     private async Task AssertFails(string message, params string[] arguments)

@@ -95,8 +95,8 @@ public sealed class RunsCommandTests(UninterruptedRun uninterrupted) : IDisposab
             StringComparison.Ordinal);
         Assert.Matches("\n +Self-Judge +[0-9.]+ ", shown.Output);
         await AssertFails($"run reference is completed: 'show {run}' prints its result", "resume", run);
-        foreach (var command in new[] { "watch", "cancel" })
-            await AssertFails($"no process is executing run reference: it is completed; 'show {run}' prints its result", command, run);
+        await AssertFails($"no process is executing run reference: it is completed; 'show {run}' prints its result", "cancel", run);
+        Assert.EndsWith($"report: {run}/report.html\n", (await Succeed("watch", run)).Output, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -1,6 +1,7 @@
 using SelfJudge.Preferences.Evaluation;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Runs.Logs;
+using SelfJudge.Runs.Reporting;
 using SelfJudge.Runs.Stages;
 
 namespace SelfJudge.Runs.Evaluation;
@@ -63,8 +64,9 @@ internal sealed class Handover(Recipe recipe, RunResult result, IReadOnlyList<Me
         if (!IsIndependent)
             return new HandoverResult(_last, $"The result is {Called(_last)}, which {wins} in the opinion of the judge that it was "
                 + "trained against, and that is no evidence of a gain.", NameAJudge);
+        var doubt = Headline.TooFew(last) is { } few ? $"{few} to compare it with" : "it cannot be told from";
         return new HandoverResult(_last, last.WinRateCi95[0] > 0.5 ? $"{_last} helped, and its model is the result: it {wins}, {Opinion}."
-            : $"The result is {Called(_last)}, but it cannot be told from its control: it {wins}, {Opinion}.", null);
+            : $"The result is {Called(_last)}, but {doubt} its control: it {wins}, {Opinion}.", null);
     }
 
     private HandoverResult ToControl(string why, string remedy) => new(_control, $"The result is {Called(_control)}; {why}.", remedy);

@@ -35,8 +35,10 @@ internal static class BracketDrawing
             + $"<span>{SvgChart.Text(Shorten(result.Responses[entrant]))}</span></li>");
         return $"<figure class=\"bracket {tone ?? Tones.At(0)}\"><figcaption><b>"
             + SvgChart.Text($"The tournament of “{result.Prompt}” among {entrants.Count} samples of {result.Policy}")
-            + "</b><small>Each join is a match, and its number is the winner's score. ≠ says that the two orders disagreed, and π that "
-            + "likelihood decided against the judge. Point at a number for the judge's probabilities.</small></figcaption>"
+            + "</b><small>Each join is a match, and its number is the winner's score. "
+            + (bracket.Matches.Any(m => Score(m).Contains('≠')) ? "≠ says that the two orders disagreed. " : "")
+            + (bracket.Matches.Any(m => Score(m).Contains('π')) ? "π says that likelihood decided against the judge. " : "")
+            + "Point at a number for the judge's probabilities.</small></figcaption>"
             + $"<ol>{string.Concat(leaves)}</ol><div class=tree><svg viewBox=\"0 0 100 100\" preserveAspectRatio=none aria-hidden=true>"
             + $"{paths}</svg>{scores}</div></figure>";
     }

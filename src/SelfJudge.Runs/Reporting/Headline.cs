@@ -8,11 +8,16 @@ namespace SelfJudge.Runs.Reporting;
 /// <param name="Judge">Whether the judge that it learned from can be trusted; null where that was not measured.</param>
 public sealed record Headline(string? Outcome, string? Judge, bool IsJudgeDoubtful)
 {
+    // With fewer, even a win rate of two thirds has an interval that holds one half.
+    private const int EnoughPrompts = 30;
+
     /// <summary>What the user could do next; null if there is nothing to suggest.</summary>
     public string? Remedy { get; init; }
 
     public static Headline Of(RunResult result)
     {
+        if (result is { Handover: null, Teaching: { Accuracy: null } tied } && RunHealth.HasLearnedNothing(result, tied.Stage))
+            return new Headline($"{tied.Stage} trained nothing.", JudgeOf(tied, result), IsJudgeDoubtful: true);
         var check = result.JudgeChecks.LastOrDefault(c => c.Warning is not null) ?? (result.JudgeChecks is [.., var last] ? last : null);
         var outcome = result.Handover?.Conclusion ?? OutcomeOf(result);
         var headline = new Headline(outcome is null ? result.Distance : $"{outcome}{ScoreOf(result)} {result.Distance}".TrimEnd(),
@@ -21,6 +26,10 @@ public sealed record Headline(string? Outcome, string? Judge, bool IsJudgeDoubtf
         return result.Teaching is not { } taught || headline.IsJudgeDoubtful ? headline
             : headline with { Judge = JudgeOf(taught, result), IsJudgeDoubtful = taught.AccuracyCi95 is not [> 0.5, _] };
     }
+
+    /// <summary>Says so if a win rate decides nothing for want of prompts; otherwise null.</summary>
+    internal static string? TooFew(PolicyResult policy) => policy is { NPrompts: < EnoughPrompts, WinRateCi95: [<= 0.5, >= 0.5] }
+        ? $"{Amounts.Count(policy.NPrompts, "held-out prompt is", "held-out prompts are")} too few" : null;
 
     private static string JudgeOf(TeachingResult taught, RunResult result)
     {
@@ -67,8 +76,9 @@ public sealed record Headline(string? Outcome, string? Judge, bool IsJudgeDoubtf
             { IsIndependent: false } => ", by its own judge",
             _ => "",
         };
-        return $"{policy.Name} {(low > 0.5 ? "is better than" : high < 0.5 ? "is worse than" : "cannot be told from")} "
-            + $"{EvaluationRecipe.Called(baseline)}{own}: "
+        var verdict = TooFew(policy) is { } few ? $"{few} to compare {policy.Name} with"
+            : $"{policy.Name} {(low > 0.5 ? "is better than" : high < 0.5 ? "is worse than" : "cannot be told from")}";
+        return $"{verdict} {EvaluationRecipe.Called(baseline)}{own}: "
             + $"win rate {policy.WinRate * 100:0.0} % ({low * 100:0.0}–{high * 100:0.0}).";
     }
 }
