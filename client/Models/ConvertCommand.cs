@@ -90,8 +90,8 @@ internal static class ConvertCommand
         var folder = RunNames.TryFind(named) ?? throw NamedModel.Unknown(named, "--model");
         var recipe = RecipeFile.LoadOfRun(folder.Recipe);
         if (HandedOverModel.FolderOf(folder, recipe) is var output && !Directory.Exists(output))
-            throw new UserError($"run {folder.Name} has no model yet: {output} is not there; continue it with 'resume {folder.Path}', or "
-                + $"name one of {folder.Path}/stages");
+            throw new UserError($"run {folder.Name} has no model yet: {output} is not there; "
+                + HandedOverModel.WayOn(folder));
         var chain = RunModels.Chain(folder.Id, recipe, folder, HandedOverModel.StageOf(folder, recipe)?.Name);
         var start = chain[0].Folder
             ?? throw new UserError($"the adapter of run {folder.Name} is based on random weights, which were not saved");

@@ -236,8 +236,8 @@ internal static class RunRecipe
             var recipe = RecipeFile.LoadOfRun(run.Recipe);
             folder = HandedOverModel.FolderOf(run, recipe);
             if (!Directory.Exists(folder))
-                throw new UserError($"{key}: the run in {run.Path} has no model yet: {folder} is not there; continue it with 'resume "
-                    + $"{run.Path}', or name one of {run.Path}/stages");
+                throw new UserError($"{key}: the run in {run.Path} has no model yet: {folder} is not there; "
+                    + HandedOverModel.WayOn(run));
         }
         if (AdapterFolder.IsAdapter(folder))
             throw new UserError($"{key}: {folder} is an adapter, and a run starts from whole weights; merge it first: convert --model "

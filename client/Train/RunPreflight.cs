@@ -19,9 +19,10 @@ internal static partial class RunPreflight
     /// <param name="named">The recipe's file or name.</param>
     public static void NoteRevision(string named, IEnumerable<string> settings)
     {
+        var why = File.Exists(named) ? "as the recipe names none" : "the rules of this built-in recipe";
         if (named != "smoke" && !settings.Any(RevisionKey().IsMatch)
             && !RevisionKey().IsMatch(File.ReadAllText(ShippedRecipes.Named(named))))
-            Console.WriteLine($"revision {Revisions.Second}, as the recipe names none: --set revision={Revisions.First} repeats a result "
+            Console.Out.WriteWrapped($"revision {Revisions.Second}, {why}: --set revision={Revisions.First} repeats a result "
                 + $"of version 0.1.0, revision={Revisions.Latest} takes the newest rules");
     }
 

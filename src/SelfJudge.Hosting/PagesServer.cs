@@ -19,6 +19,10 @@ public sealed class PagesServer : IAsyncDisposable
 
     public Uri Address => new(_app.Urls.Single());
 
+    internal PageVisitors Visitors => _app.Services.GetRequiredService<PageVisitors>();
+
+    internal RunCatalog Catalog => _app.Services.GetRequiredService<RunCatalog>();
+
     /// <summary>Shows the runs in and below some folders, and those that this user's consoles have noted.</summary>
     /// <param name="port">The preferred port. If it is taken, the next few are tried, then any free one. 0 picks any free port.</param>
     public static async Task<PagesServer> Start(IReadOnlyList<string> folders, int port, TimeProvider time)
@@ -31,8 +35,10 @@ public sealed class PagesServer : IAsyncDisposable
             builder.Logging.AddFailedRequests();
             builder.Services.AddRoutingCore().AddSingleton(time).AddSingleton<IHostLifetime, SelfJudgeServer.OwnersLifetime>()
                 .AddSingleton(new RunCatalog(() => folders.SelectMany(folder => KnownRuns.Below(folder)).Concat(KnownRuns.Noted())));
+            builder.Services.AddSingleton<PageVisitors>();
             var app = builder.Build();
             PageAccess.Use(app, options);
+            app.Use(app.Services.GetRequiredService<PageVisitors>().Count);
             app.MapRuns(options);
             app.MapPages(options);
             try
@@ -50,9 +56,8 @@ public sealed class PagesServer : IAsyncDisposable
     /// <summary>Shows the work of a cluster too, until the result is disposed.</summary>
     public IDisposable Show(IGrainFactory grains, Uri? dashboard)
     {
-        var catalog = _app.Services.GetRequiredService<RunCatalog>();
-        (catalog.Grains, catalog.Dashboard) = (grains, dashboard?.ToString());
-        return new Shown(catalog);
+        (Catalog.Grains, Catalog.Dashboard) = (grains, dashboard?.ToString());
+        return new Shown(Catalog);
     }
 
     public async ValueTask DisposeAsync()

@@ -105,8 +105,8 @@ internal static class NamedModel
         var result = HandedOverModel.StageOf(folder, recipe);
         var output = HandedOverModel.FolderOf(folder, recipe);
         if (!Directory.Exists(output))
-            throw new UserError($"run {folder.Name} has no model yet: {output} is not there; continue it with 'resume {folder.Path}', or "
-                + $"name one of {folder.Path}/stages");
+            throw new UserError($"run {folder.Name} has no model yet: {output} is not there; "
+                + HandedOverModel.WayOn(folder));
         // A template that asks for the date is told today's, and not the run's.
         IReadOnlyList<ModelReference> Chain(string? stage) =>
             [.. RunModels.Chain($"submit/{folder.Path}", recipe, folder, stage).Select(m => m with { Date = null })];

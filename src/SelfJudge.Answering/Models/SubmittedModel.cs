@@ -38,7 +38,11 @@ internal sealed record SubmittedModel(string Name, IReadOnlyList<ModelReference>
     /// <summary>The penalties that its replies get unless others are asked for; null if none.</summary>
     public ReplySteering? Steering { get; init; }
 
-    public string Id => Chain[^1].Id;
+    /// <summary>The factor of its adapter when it answers. As a judge, it stays as it was trained.</summary>
+    public double Strength { get; init; } = 1;
+
+    /// <summary>The id of the model that answers.</summary>
+    public string Id => Strength == 0 ? BaseId : ScaledAdapter()?.Id ?? Chain[^1].Id;
 
     /// <summary>The texts before which the answers of a batch end.</summary>
     public IReadOnlyList<string> Stop { get; init; } = [];
@@ -50,7 +54,7 @@ internal sealed record SubmittedModel(string Name, IReadOnlyList<ModelReference>
     /// <summary>The probe's reader, if that is not the model itself without its adapter.</summary>
     public ModelReference? Reader { get; init; }
 
-    public string JudgeId => Graders ?? (Probe is null ? Id : Reader?.Id ?? BaseId);
+    public string JudgeId => Graders ?? (Probe is null ? Chain[^1].Id : Reader?.Id ?? BaseId);
 
     /// <summary>What its probe is, so that a file is not continued with another; empty without one.</summary>
     public string ProbeText() => Probe?.ToJson() + Reader?.Id;
@@ -70,7 +74,21 @@ internal sealed record SubmittedModel(string Name, IReadOnlyList<ModelReference>
     };
 
     /// <summary>The model without its adapter; itself where it has none.</summary>
-    public string BaseId => Chain[^1].BaseId ?? Id;
+    public string BaseId => Chain[^1].BaseId ?? Chain[^1].Id;
+
+    public bool HasAdapter() => Chain is [.., { BaseId: not null }];
+
+    /// <summary>The model with its adapter made weaker or stronger; null leaves it as it is.</summary>
+    /// <exception cref="UserError">It has no adapter, or the strength is out of range.</exception>
+    public SubmittedModel AtStrength(double? strength) =>
+        strength is { } factor ? this with { Strength = AdapterStrength.Checked(factor, HasAdapter(), Name) } : this;
+
+    /// <summary>What a host must load after <see cref="Chain"/> for this strength; null if nothing.</summary>
+    public ModelReference? ScaledAdapter() =>
+        Strength is 0 or 1 ? null : Chain[^1] with { Id = $"{Chain[^1].Id}{StrengthText()}", Strength = Strength };
+
+    /// <summary>What follows its name, and keeps a file from being continued at another strength.</summary>
+    public string StrengthText() => AdapterStrength.Suffix(Strength);
 
     /// <summary>Looks whether the model's template takes dialogues, before any work: <see cref="PromptEncoder.CheckRoles"/>.</summary>
     /// <exception cref="InvalidDataException">It refuses one.</exception>

@@ -16,8 +16,7 @@ public static class HandedOverModel
             return recipe.Stages[^1];
         var chosen = File.Exists(run.Result) ? RunResult.Load(run.Result).Handover?.Model : null;
         if (chosen is null)
-            throw new InvalidDataException($"run {run.Name} has no model yet, because it chooses one at its end: continue it with 'resume "
-                + $"{run.Path}', or name one of {run.Stages}");
+            throw new InvalidDataException($"run {run.Name} has no model yet, because it chooses one at its end: {WayOn(run)}");
         return recipe.Stages.FirstOrDefault(s => s.Name == chosen);
     }
 
@@ -25,6 +24,13 @@ public static class HandedOverModel
     /// <exception cref="InvalidDataException">As <see cref="StageOf"/>, or the run handed over random weights.</exception>
     public static string FolderOf(RunFolder run, Recipe recipe) => StageOf(run, recipe) is { } stage ? run.OutputOf(recipe, stage)
         : recipe.Model.Path ?? throw new InvalidDataException($"run {run.Name} left no model that is better than its random weights");
+
+    /// <summary>How to get a model of an unfinished run.</summary>
+    internal static string WayOn(RunFolder run)
+    {
+        var hasStages = Directory.Exists(run.Stages) && Directory.EnumerateDirectories(run.Stages).Any();
+        return $"continue it with 'resume {run.Path}'{(hasStages ? $", or name one of {run.Stages}" : "")}";
+    }
 
     /// <summary>Copies the chosen stage's model to <c>adapter/</c> or <c>final/</c>, where other programs look for it.</summary>
     internal static void Write(RunFolder run, Recipe recipe, string model)

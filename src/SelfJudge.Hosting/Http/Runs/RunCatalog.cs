@@ -13,6 +13,9 @@ internal sealed class RunCatalog(Func<IEnumerable<RunFolder>> folders)
     /// <summary>Null where there is no cluster.</summary>
     public IGrainFactory? Grains { get; set; }
 
+    /// <summary>Gives the model hosts on which a run's model is tried; null takes the cluster's.</summary>
+    public Func<Task<IGrainFactory>>? OpenHosts { get; set; }
+
     /// <summary>The address of Orleans' own dashboard; null where it is not known.</summary>
     public string? Dashboard { get; set; }
 
