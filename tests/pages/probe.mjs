@@ -97,7 +97,7 @@ try {
   await follow("Back to the job");
   await page.getByText("learned 10 labels").waitFor();
   const ended = once(run, "exit");
-  await browser.close();
+  run.kill();
   assert.deepEqual(await ended, [0, null]);
   assert.equal(JSON.parse(readFileSync("probed/adapter/probe.json")).preference.pairs, 8);
   assert.deepEqual(faults, []);

@@ -5,8 +5,9 @@ namespace SelfJudge.Hosting;
 /// <summary>Tells whether somebody uses the pages in a browser, so that a program does not end under them.</summary>
 internal sealed class PageVisitors(TimeProvider time)
 {
-    // The first spans the way from one page to the next. The second keeps a forgotten tab from holding up a script.
-    private static readonly TimeSpan Gap = TimeSpan.FromSeconds(5), Idle = TimeSpan.FromMinutes(2);
+    // A page without a connection may still be read. The limit of an open one keeps it from holding up a script.
+    private static readonly TimeSpan AfterLast = TimeSpan.FromSeconds(30), WhileOpen = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan LookPeriod = TimeSpan.FromSeconds(5);
 
     private int _open, _begun;
 
@@ -30,11 +31,12 @@ internal sealed class PageVisitors(TimeProvider time)
     public async Task Gone(CancellationToken cancellation)
     {
         var quiet = TimeSpan.Zero;
-        while (quiet < (Volatile.Read(ref _open) > 0 ? Idle : Gap))
+        do
         {
             var before = Volatile.Read(ref _begun);
-            await Task.Delay(Gap, time, cancellation);
-            quiet = Volatile.Read(ref _begun) == before ? quiet + Gap : TimeSpan.Zero;
+            await Task.Delay(LookPeriod, time, cancellation);
+            quiet = Volatile.Read(ref _begun) == before ? quiet + LookPeriod : TimeSpan.Zero;
         }
+        while (Volatile.Read(ref _begun) > 0 && quiet < (Volatile.Read(ref _open) > 0 ? WhileOpen : AfterLast));
     }
 }
