@@ -72,7 +72,7 @@ internal static class ResultView
         if (headline.IsJudgeDoubtful)
             AnsiConsole.MarkupLineInterpolated($"[bold red]{headline.Judge}[/]");
         else if (result.Teaching is not null)
-            Say(headline.Judge);
+            Say(headline.Judge!);
         if (headline.Remedy is { } remedy)
             Say(remedy);
         Say($"total {result.TotalSeconds:0} s; everything is in {folder}");

@@ -42,7 +42,7 @@ internal sealed record SubmittedModel(string Name, IReadOnlyList<ModelReference>
     public double Strength { get; init; } = 1;
 
     /// <summary>The id of the model that answers.</summary>
-    public string Id => Strength == 0 ? BaseId : ScaledAdapter()?.Id ?? Chain[^1].Id;
+    public string Id => Strength == 0 ? BaseId : Chain[Strength == 1 ? ^1 : ^2].Id;
 
     /// <summary>The texts before which the answers of a batch end.</summary>
     public IReadOnlyList<string> Stop { get; init; } = [];
@@ -80,12 +80,15 @@ internal sealed record SubmittedModel(string Name, IReadOnlyList<ModelReference>
 
     /// <summary>The model with its adapter made weaker or stronger; null leaves it as it is.</summary>
     /// <exception cref="UserError">It has no adapter, or the strength is out of range.</exception>
-    public SubmittedModel AtStrength(double? strength) =>
-        strength is { } factor ? this with { Strength = AdapterStrength.Checked(factor, HasAdapter(), Name) } : this;
-
-    /// <summary>What a host must load after <see cref="Chain"/> for this strength; null if nothing.</summary>
-    public ModelReference? ScaledAdapter() =>
-        Strength is 0 or 1 ? null : Chain[^1] with { Id = $"{Chain[^1].Id}{StrengthText()}", Strength = Strength };
+    public SubmittedModel AtStrength(double? strength)
+    {
+        if (strength is not { } factor)
+            return this;
+        var model = this with { Strength = AdapterStrength.Checked(factor, HasAdapter(), Name) };
+        // The scaled copy is loaded before the trained adapter, which stays last and goes on judging.
+        var scaled = Chain[^1] with { Id = Chain[^1].Id + model.StrengthText(), Strength = factor };
+        return factor is 0 or 1 ? model : model with { Chain = [.. Chain.SkipLast(1), scaled, Chain[^1]] };
+    }
 
     /// <summary>What follows its name, and keeps a file from being continued at another strength.</summary>
     public string StrengthText() => AdapterStrength.Suffix(Strength);
