@@ -40,8 +40,10 @@ internal sealed class SubmissionView(Submission submission, string? file, string
             return RunExecutor.Cancelled;
         }
 
-        Say($"{Counted(_count, "answer")} by tournament{(file is null ? "" : $" in {file}")}"
-            + (_tally.Prompts > 0 && _tally.Prompts < _count ? $"; the figures are of the last {_tally.Prompts}" : ""));
+        var answers = submission.Rows.Count(row => row.Error is null);
+        Say($"{Counted(answers, "answer")} by tournament{(file is null ? "" : $" in {file}")}"
+            + (answers < _count ? $", and {Counted(_count - answers, "row")} without a prompt" : "")
+            + (_tally.Prompts > 0 && _tally.Prompts < answers ? $"; the figures are of the last {_tally.Prompts}" : ""));
         foreach (var line in _tally.Prompts > 0 ? _tally.Lines() : [])
             Say(line);
         Warn();

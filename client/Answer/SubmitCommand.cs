@@ -19,8 +19,8 @@ internal sealed class SubmitCommand
 {
     private readonly Argument<string> _prompts = new("prompts")
     {
-        Description = "JSON Lines, JSON, CSV or Parquet with a column \"prompt\" or \"messages\", or a .txt file with a prompt in each "
-            + "line. - reads standard input. An \"id\" is copied to the result.",
+        Description = "JSON Lines, JSON, CSV, TSV, .xlsx or Parquet with a column \"prompt\" or \"messages\", or a .txt file with a "
+            + "prompt in each line. - reads standard input. An \"id\" is copied to the result.",
     };
 
     private readonly Option<ColumnPaths?> _columns = CommonOptions.Columns();
@@ -30,8 +30,8 @@ internal sealed class SubmitCommand
         new("--model") { Description = "A run, a model folder or an adapter folder. The default is the newest completed run." };
     private readonly Option<string?> _output = new("--out")
     {
-        Description = "The results file, with one JSON line per prompt, or a table if it ends with .csv. - prints the results. An "
-            + "unfinished file is continued. It is required without --detach.",
+        Description = "The results file, with one JSON line per prompt, or a table if it ends with .csv, .tsv, .xlsx or .parquet. "
+            + "- prints the results. An unfinished file is continued. It is required without --detach.",
     };
     private readonly Option<bool> _detach = new("--detach")
     {
@@ -57,7 +57,7 @@ internal sealed class SubmitCommand
         var command = new Command("submit", "Answer a batch of prompts, each by a tournament among the model's own completions.")
         {
             own._prompts, own._columns, own._samples, own._model, own._output, own._short, own._detach, own._template,
-            ThinkingOption.Create(), own._judgeTemplate, own._graders.Option,
+            SeparatorOption.Create(), ThinkingOption.Create(), own._judgeTemplate, own._graders.Option,
         };
         own._probe.AddTo(command);
         own._cluster.AddTo(command);
@@ -71,6 +71,8 @@ internal sealed class SubmitCommand
             (false, null) => throw new UserError("Option '--out' is required."),
             (false, { } output) => own.Answer(parse, output, cancellation),
             (true, null) when parse.GetValue(own._short) => throw new UserError("with --detach, give --short to 'results'"),
+            (true, null) when SeparatorOption.Of(parse) is not null =>
+                throw new UserError("with --detach, give --separator to 'results'"),
             (true, null) => own.HandOver(parse, cancellation),
             _ => throw new UserError("--detach and --out contradict each other: 'results ID --out FILE' fetches the answers later"),
         });
@@ -83,17 +85,18 @@ internal sealed class SubmitCommand
         var graders = _graders.ResolveForRequests(parse, cluster);
         var device = GraderOption.Register(_device.Resolve(parse, cluster), graders);
         var file = OutputFile.CheckUnlessPrinted(output, parse.GetValue(_prompts));
+        var form = AnswerFile.FormOf(file, parse.GetValue(_short));
         using var prompts = await PromptFile.Open(parse.GetValue(_prompts)!, parse.GetValue(_columns), cancellation);
         var resolved = new Lazy<SubmittedModel>(() => ModelOf(parse, graders));
         prompts.Check(() => resolved.Value);
         var model = resolved.Value;
         var rows = prompts.Read(model).ToList();
-        GraderSet.CheckRows(graders, rows.Select(row => row.ToTurns()));
+        GraderSet.CheckRows(graders, BatchPrompt.Asked(rows));
         var submission = new Submission(rows.ConvertAll(row => row.ToTurns()), model, model.Sampling, parse.GetValue(_samples),
             parse.GetValue(_sampling.Seed), model.Prior, file ?? output)
         {
             Rows = rows,
-            Answers = await AnswerFile.Of(file, AnswerFile.FormOf(file, parse.GetValue(_short)), rows.ToAsyncEnumerable()),
+            Answers = await AnswerFile.Of(file, form, rows.ToAsyncEnumerable(), SeparatorOption.Of(parse)),
             Stream = file is null ? Terminal.Data : null,
         };
         return await new SubmissionView(submission, file, model.Name)
@@ -109,7 +112,7 @@ internal sealed class SubmitCommand
         var model = ModelOf(parse, graders);
         using var prompts = await PromptFile.Open(parse.GetValue(_prompts)!, parse.GetValue(_columns), cancellation);
         var count = prompts.Check(() => model);
-        GraderSet.CheckRows(graders, prompts.Read(model).Select(row => row.ToTurns()));
+        GraderSet.CheckRows(graders, BatchPrompt.Asked(prompts.Read(model)));
         var name = NamedModel.ShortName(parse.GetValue(_model) ?? NamedModel.NewestRun());
         var plan = BatchPlan.Of(new BatchModel(name, model, parse.GetValue(_samples))) with { Seed = parse.GetValue(_sampling.Seed) };
         await using var session = await Session.Connect(cluster);

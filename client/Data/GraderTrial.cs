@@ -50,7 +50,8 @@ internal sealed class GraderTrial
             : await Try(parse, graders, model().Thinking(ThinkingOption.Of(parse)), chosen, seed, cancellation);
         if (asJson)
         {
-            JsonOption.Print(new { report.Read, report.Kept, report.Malformed, report.Problems, report.Notes, Pairs = 0, tried });
+            var skipped = report.Skipped.ToDictionary(reason => reason.Key, reason => reason.Value.Count);
+            JsonOption.Print(new { report.Read, report.Kept, skipped, report.Malformed, report.Problems, report.Notes, Pairs = 0, tried });
             return;
         }
 

@@ -51,7 +51,7 @@ internal static class ScoreCommand
             if (parse.GetValue(noTemplate) && parse.GetValue(model.Template) is { } template)
                 throw new UserError($"--no-template and --template {template} contradict each other");
             var (path, verbatim) = (LocalPaths.OfData(parse.GetValue(data)!), parse.GetValue(noTemplate));
-            var file = OutputFile.Check(parse.GetValue(output)!, path);
+            var file = OutputFile.CheckLines(parse.GetValue(output)!, path);
             ScoreFile.CheckIsOurs(file);
             var hasText = ScoredRows.Read(path, verbatim, null, parse.GetValue(columns)).Any(row => row.Ids is null);
             var resolved = model.Resolve(parse, template: !hasText ? ModelFolder.IdsOnly : verbatim ? DialogueTemplate.Plain.Name : null);

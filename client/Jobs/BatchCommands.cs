@@ -19,6 +19,9 @@ internal sealed class BatchCommands(ClusterAddress cluster, string id)
 
     private bool _hasWarned;
 
+    /// <inheritdoc cref="SeparatorOption.Of"/>
+    public bool? KeepsSeparator { get; init; }
+
     /// <summary>Whether a word names a batch, and not a run.</summary>
     public static bool IsMeant(string word) => JobIds.IsBatch(word) || JobIds.BatchPrefix(word) is not null
         && RunNames.TryFind(word) is null && KnownRuns.Noted().All(run => run.Name != word);
@@ -79,9 +82,13 @@ internal sealed class BatchCommands(ClusterAddress cluster, string id)
     {
         if (isShort && batch.Endpoint is not null)
             throw new UserError($"--short: batch {id} holds requests of OpenAI's protocol, whose results have only one form");
-        batch = waits ? await Follow(grains, batch, Console.Error, cancellation) : batch;
+        if (batch.Endpoint is not null)
+            ResultLines.CheckName(path);
         var form = batch.Endpoint is null ? AnswerFile.FormOf(path, isShort) : AnswerForm.Full;
-        await Write(grains, batch, path, await AnswerFile.Of(path, form, grains.PromptsOf(batch)), cancellation);
+        batch = waits ? await Follow(grains, batch, Console.Error, cancellation) : batch;
+        var file = await AnswerFile.Of(path, form, grains.PromptsOf(batch), KeepsSeparator);
+        await Write(grains, batch, path, file, cancellation);
+        file.Finish();
         var rest = batch.State switch
         {
             _ when batch.Done == batch.Total => "",
@@ -128,8 +135,8 @@ internal sealed class BatchCommands(ClusterAddress cluster, string id)
         await using var own = grains.LinesOf(batch, file).GetAsyncEnumerator(cancellation);
         var hasMore = await own.MoveNextAsync();
         foreach (var (place, line) in file.Lines(() => hasMore ? own.Current : null).Index())
-            hasMore = hasMore && own.Current == line.TrimEnd('\r') ? await own.MoveNextAsync()
-                : throw new UserError($"{path}:{place + 1}: no result of batch {id}; name another file with --out");
+            hasMore = hasMore && AnswerFile.Comparable(own.Current) == AnswerFile.Comparable(line) ? await own.MoveNextAsync()
+                : throw new UserError($"{file.Place}:{place + 1}: no result of batch {id}; name another file with --out");
         await using var lines = path is null ? null : file.Append();
         for (; hasMore; hasMore = await own.MoveNextAsync())
         {

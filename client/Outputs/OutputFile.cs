@@ -1,5 +1,6 @@
 using SelfJudge.Abstractions;
 using SelfJudge.Answering;
+using SelfJudge.Answering.Answers;
 
 namespace SelfJudge.Client.Outputs;
 
@@ -22,6 +23,14 @@ internal static class OutputFile
         if (inputs.FirstOrDefault(i => i is not null && File.Exists(i) && RunId.RealPath(i) == RunId.RealPath(file)) is { } input)
             throw new UserError($"--out {file} is {input}, which the command reads: name another file");
         OutputPlace.TryFile(file);
+        return file;
+    }
+
+    /// <summary>The same for a command that writes only JSON Lines.</summary>
+    public static string CheckLines(string output, params IEnumerable<string?> inputs)
+    {
+        var file = Check(output, inputs);
+        ResultLines.CheckName(file);
         return file;
     }
 

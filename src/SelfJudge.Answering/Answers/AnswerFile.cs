@@ -1,12 +1,14 @@
-using System.Globalization;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using SelfJudge.Preferences.Data;
 
 namespace SelfJudge.Answering.Answers;
 
-/// <summary>Whole results as JSON Lines, or the input's columns and the answer as JSON Lines or CSV.</summary>
-internal enum AnswerForm { Full, Short, Csv }
+/// <summary>
+/// Whole results as JSON Lines; or the input's columns and the answer as JSON Lines, as CSV or TSV, or packed into a
+/// workbook or a Parquet file.
+/// </summary>
+internal enum AnswerForm { Full, Short, Csv, Packed }
 
 /// <summary>How the answers of a batch are written, so that an unfinished file can be continued.</summary>
 /// <param name="path">Null if they go to a stream.</param>
@@ -14,48 +16,87 @@ internal enum AnswerForm { Full, Short, Csv }
 internal sealed partial class AnswerFile(string? path, AnswerForm form, IReadOnlyList<string> columns)
 {
     private readonly string _answer = Free("answer", columns), _job = Free("job", columns);
+    private readonly string _error = Free("error", columns);
+    private PackedAnswers? _packed;
 
     public AnswerForm Form => form;
 
     /// <summary>The first line of a CSV file; else null.</summary>
-    public string? Header => form == AnswerForm.Csv ? string.Join(',', columns.Append(_answer).Append(_job).Select(Cell)) : null;
+    public string? Header => form != AnswerForm.Csv ? null
+        : string.Join(Shape.Separator, Names.Select(name => Cell(Shape.Unnamed.Contains(name) ? "" : name)));
+
+    /// <summary>The file that holds the lines at present.</summary>
+    public string? Place => File.Exists(_packed?.Journal) ? _packed.Journal : path;
+
+    private TableShape Shape { get; init; } = new();
+
+    private bool HasErrors { get; init; }
+
+    private string[] Names => HasErrors ? [.. columns, _answer, _error, _job] : [.. columns, _answer, _job];
 
     /// <summary>The form that a file has already, or else the one that its name and the user ask for.</summary>
-    public static AnswerForm FormOf(string? path, bool isShort) => (File.Exists(path) ? File.ReadLines(path).FirstOrDefault() : null) switch
+    /// <exception cref="UserError">The name promises a format that is not written.</exception>
+    public static AnswerForm FormOf(string? path, bool isShort)
     {
-        { } first when ShortRow().IsMatch(first) => AnswerForm.Short,
-        { } first when FullRow().IsMatch(first) => AnswerForm.Full,
-        _ when RowFiles.Ends(path ?? "", ".csv") => AnswerForm.Csv,
-        _ => isShort ? AnswerForm.Short : AnswerForm.Full,
-    };
+        var first = FirstJsonLine(path);
+        if (ShortRow().IsMatch(first))
+            return AnswerForm.Short;
+        if (FullRow().IsMatch(first))
+            return AnswerForm.Full;
+        if (RowFiles.Ends(path ?? "", ".csv", ".tsv"))
+            return AnswerForm.Csv;
+        if (RowFiles.Ends(path ?? "", RowFiles.Workbook, RowFiles.Parquet))
+            return AnswerForm.Packed;
+        ResultLines.CheckName(path, ".jsonl, .csv, .tsv, .xlsx or .parquet");
+        return isShort ? AnswerForm.Short : AnswerForm.Full;
+    }
 
     /// <param name="prompts">They are read only for the forms that repeat their columns.</param>
-    public static async Task<AnswerFile> Of(string? path, AnswerForm form, IAsyncEnumerable<BatchPrompt> prompts) =>
-        new(path, form, form == AnswerForm.Full ? []
-            : await prompts.SelectMany(prompt => ColumnsOf(prompt).EnumerateObject().Select(c => c.Name)).Distinct().ToListAsync());
+    /// <param name="keepsSeparator">Whether a new .csv file gets the input's separator; null if nobody said.</param>
+    /// <exception cref="UserError">The format cannot hold the rows, or a packed file has other content.</exception>
+    public static async Task<AnswerFile> Of(string? path, AnswerForm form, IAsyncEnumerable<BatchPrompt> prompts,
+        bool? keepsSeparator = null)
+    {
+        var input = await InputTable.Of(form == AnswerForm.Full ? prompts.Take(0) : prompts, form == AnswerForm.Packed);
+        if (form == AnswerForm.Csv && path is not null)
+            return OfCsv(path, input, keepsSeparator);
+        var file = Of(path, form, input, form == AnswerForm.Short ? ColumnsOfLines(path, input) : input.Columns, ',');
+        if (form == AnswerForm.Packed)
+            file._packed = new PackedAnswers(path!, file.Names, input, file.LineOf);
+        return file;
+    }
 
-    public string LineOf(BatchPrompt prompt, PromptResult result) => form == AnswerForm.Full ? result.ToJson()
-        : Before(prompt) + (form == AnswerForm.Csv ? Cell(result.Response ?? result.Answer) : Json(result.Response ?? result.Answer))
-            + After(result.Job);
+    public string LineOf(BatchPrompt prompt, PromptResult result) =>
+        form == AnswerForm.Full ? result.ToJson() : LineOf(prompt, result.Response ?? result.Answer, result.Job);
 
     /// <summary>Whether a line in a short form is this job's answer to this prompt.</summary>
     public bool IsAnswer(string line, BatchPrompt prompt, string job) =>
-        line.StartsWith(Before(prompt), StringComparison.Ordinal) && line.TrimEnd('\r').EndsWith(After(job), StringComparison.Ordinal);
+        Comparable(line).StartsWith(Comparable(Before(prompt)), StringComparison.Ordinal)
+        && line.TrimEnd('\r').EndsWith(After(prompt, job), StringComparison.Ordinal);
+
+    /// <summary>A line without what differs between versions: earlier ones marked more numbers as text.</summary>
+    public static string Comparable(string line) => line.TrimEnd('\r').Replace("\"'-", "\"-", StringComparison.Ordinal);
 
     /// <summary>How a prompt's line begins.</summary>
-    public string Before(BatchPrompt prompt) => form switch
+    public string Before(BatchPrompt prompt)
     {
-        AnswerForm.Full => PromptResult.Beginning,
-        AnswerForm.Csv => string.Concat(columns.Select(column => Cell(ColumnsOf(prompt).Value(column)) + ",")),
-        _ => $"{{{string.Concat(ColumnsOf(prompt).EnumerateObject().Select(c => $"{Json(c.Name)}:{Json(c.Value)},"))}{Json(_answer)}:",
-    };
+        if (form == AnswerForm.Full)
+            return PromptResult.Beginning;
+        var row = InputTable.RowOf(prompt);
+        var cells = row.EnumerateObject().IntersectBy(columns, cell => cell.Name);
+        return form == AnswerForm.Csv
+            ? string.Concat(columns.Select(column => CsvCells.Of(row.Value(column), Shape.Separator) + Shape.Separator))
+            : $"{{{string.Concat(cells.Select(c => $"{Json(c.Name)}:{Json(c.Value)},"))}{Json(_answer)}:";
+    }
 
     /// <summary>The answers' lines that the file has. A last one that a crash has cut short is removed.</summary>
     /// <param name="next">How the line behind those that were read would begin; null if there can be none.</param>
     public IEnumerable<string> Lines(Func<string?> next)
     {
         var header = Header;
-        foreach (var line in path is null ? [] : ResultLines.Read(path, () => header ?? next(), isCsv: header is not null))
+        var lines = _packed?.Lines(next)
+            ?? (path is null ? [] : ResultLines.Read(path, () => header ?? next(), isCsv: header is not null));
+        foreach (var line in lines)
             if (header is null)
                 yield return line;
             else
@@ -63,39 +104,53 @@ internal sealed partial class AnswerFile(string? path, AnswerForm form, IReadOnl
                     : throw new UserError($"{path}:1: has other columns than these answers; name another file with --out");
     }
 
-    /// <summary>Opens the file for further lines.</summary>
+    /// <summary>Opens the file for further lines. Once that writer is closed, <see cref="Finish"/> is due.</summary>
     public StreamWriter Append()
     {
-        var lines = ResultLines.Append(path!);
+        var lines = _packed?.Append() ?? ResultLines.Append(path!);
         // Without a byte order mark, Excel does not take a file for UTF-8.
         if (Header is not null && lines.BaseStream.Length == 0)
             lines.Write($"\uFEFF{Header}\n");
         return lines;
     }
 
-    private static JsonElement ColumnsOf(BatchPrompt prompt) =>
-        prompt.Columns ?? JsonSerializer.SerializeToElement(new { id = prompt.Id, prompt = prompt.Turns[^1].Content });
+    /// <summary>Packs the lines so far into the file, if it is of a format that cannot be appended to.</summary>
+    public void Finish() => _packed?.Finish();
+
+    private static AnswerFile Of(string? path, AnswerForm form, InputTable input, List<string> columns, char separator) =>
+        new(path, form, columns) { Shape = input.Shape with { Separator = separator }, HasErrors = input.HasErrors };
+
+    private static List<string> ColumnsOfLines(string? path, InputTable input)
+    {
+        var first = FirstJsonLine(path);
+        var isEarlier = ShortRow().IsMatch(first) && !input.Columns.Except(input.EarlierColumns)
+            .Any(column => first.Contains($"{Json(column)}:", StringComparison.Ordinal));
+        return isEarlier ? input.EarlierColumns : input.Columns;
+    }
+
+    private static AnswerFile OfCsv(string path, InputTable input, bool? keepsSeparator)
+    {
+        var own = input.Shape.Separator;
+        var usual = RowFiles.Ends(path, ".tsv") ? '\t' : ',';
+        var begun = from columns in new[] { input.Columns, input.EarlierColumns } = [input.Columns, [.. input.Columns.Except([.. input.Shape.Unnamed, .. input.Shape.Dates])]];
+        var begun = from columns in choices
+                    from separator in new[] { usual, own }
+                    select Of(path, AnswerForm.Csv, input, columns, separator);
+        if (File.Exists(path) && begun.FirstOrDefault(file => file.HasHeader()) is { } continued)
+            return continued;
+        if (keepsSeparator is null && usual == ',' && own != ',')
+            Notes.Say($"note: {Path.GetFileName(path)} gets commas; --separator input keeps the input's "
+                + (own == '\t' ? "tabs" : $"'{own}'"));
+        return Of(path, AnswerForm.Csv, input, input.Columns, keepsSeparator == true && usual == ',' ? own : usual);
+    }
+
+    private static string FirstJsonLine(string? path) =>
+        File.Exists(path) && TextRows.HoldsJson(path) ? File.ReadLines(path).First() : "";
 
     private static string Free(string name, IReadOnlyList<string> taken) =>
         taken.Contains(name, StringComparer.OrdinalIgnoreCase) ? Free($"model_{name}", taken) : name;
 
     private static string Json<T>(T value) => JsonSerializer.Serialize(value, PromptResult.Json);
-
-    private static string Cell(JsonElement? value) => value?.ValueKind switch
-    {
-        null => "",
-        JsonValueKind.String => Cell(value.Value.GetString()!),
-        JsonValueKind.Array or JsonValueKind.Object => Cell(Json(value)),
-        _ => Json(value),
-    };
-
-    // A spreadsheet would compute a text that begins like a formula. An apostrophe keeps it text.
-    private static string Cell(string text)
-    {
-        var isFormula = (text.TrimStart() is ['=' or '+' or '-' or '@', ..] || text is ['\t' or '\r', ..])
-            && !(text[0] == '-' && decimal.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out _));
-        return $"\"{(isFormula ? "'" : "")}{text.Replace("\"", "\"\"", StringComparison.Ordinal)}\"";
-    }
 
     [GeneratedRegex("""\A\{.*job":"[0-9a-f]{16}"\}\z""")]
     private static partial Regex ShortRow();
@@ -103,5 +158,19 @@ internal sealed partial class AnswerFile(string? path, AnswerForm form, IReadOnl
     [GeneratedRegex("""\A\{"index":0,"job":""")]
     private static partial Regex FullRow();
 
-    private string After(string job) => form == AnswerForm.Csv ? $",{Cell(job)}" : $",{Json(_job)}:{Json(job)}}}";
+    private bool HasHeader()
+    {
+        using var text = new StreamReader(path!);
+        var start = new char[Header!.Length];
+        return start.AsSpan(0, text.ReadBlock(start)).SequenceEqual(Header);
+    }
+
+    private string Cell(string text) => CsvCells.Of(text, Shape.Separator);
+
+    private string LineOf(BatchPrompt prompt, string answer, string job) =>
+        Before(prompt) + (form == AnswerForm.Csv ? Cell(answer) : Json(answer)) + After(prompt, job);
+
+    private string After(BatchPrompt prompt, string job) => form == AnswerForm.Csv
+        ? (HasErrors ? Shape.Separator + Cell(prompt.Error ?? "") : "") + Shape.Separator + Cell(job)
+        : (HasErrors ? $",{Json(_error)}:{Json(prompt.Error)}" : "") + $",{Json(_job)}:{Json(job)}}}";
 }

@@ -51,6 +51,8 @@ internal sealed class AnswerTally
 
     public void Add(PromptResult result)
     {
+        if (result.Error is not null)
+            return;
         Prompts++;
         Unfinished += result.Response == "" ? 1 : 0;
         CutOff += result.Completions[result.Winner].Finish == FinishReason.Length ? 1 : 0;

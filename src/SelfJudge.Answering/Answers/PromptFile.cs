@@ -5,6 +5,7 @@ using SelfJudge.Answering.Models;
 using SelfJudge.Preferences.Data;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Preferences.Templates;
+using SelfJudge.Runs.Reporting;
 
 namespace SelfJudge.Answering.Answers;
 
@@ -22,6 +23,18 @@ internal sealed record BatchPrompt(IReadOnlyList<PromptTurn> Turns, JsonElement?
     /// <summary>Whether it is too long for the model, and loses its beginning.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsCut { get; init; }
+
+    /// <summary>Why it gets no answer; null if it gets one.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Error { get; init; }
+
+    /// <summary>What is known of its table. Only a batch's first prompt has it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public TableShape? Shape { get; init; }
+
+    /// <summary>The dialogues of those prompts that are answered.</summary>
+    public static IEnumerable<List<Turn>> Asked(IEnumerable<BatchPrompt> prompts) =>
+        prompts.Where(prompt => prompt.Error is null).Select(prompt => prompt.ToTurns());
 
     public static BatchPrompt Of(IReadOnlyList<Turn> turns) => new(PromptTurn.Of(turns), null) { Row = turns[^1].Row };
 
@@ -42,6 +55,9 @@ internal sealed partial class PromptFile(string path, string name, ColumnPaths? 
     private readonly SortedSet<int> _cut = [];
 
     public string Name => name;
+
+    /// <summary>Where the prompts can be read, until this is disposed.</summary>
+    public string Location => path;
 
     private DirectoryInfo? Temporary { get; init; }
 
@@ -84,10 +100,16 @@ internal sealed partial class PromptFile(string path, string name, ColumnPaths? 
         var count = 0;
         try
         {
-            foreach (var some in PreferenceFiles.StreamQuestions(path, report, columns, false).Select(r => r.Prompt).Chunk(CheckedAtOnce))
+            foreach (var some in Rows(report, forGraders: false).Chunk(CheckedAtOnce))
             {
-                model().CheckRoles(some);
-                _cut.UnionWith(model().CutPrompts(some, model().Sampling.MaxNewTokens).Select(place => count + place));
+                var places = Enumerable.Range(0, some.Length).Where(place => some[place].Error is null).ToList();
+                var asked = places.ConvertAll(place => some[place].Prompt);
+                if (asked.Count > 0)
+                {
+                    model().CheckRoles(asked);
+                    _cut.UnionWith(model().CutPrompts(asked, model().Sampling.MaxNewTokens).Select(i => count + places[i]));
+                }
+
                 count += some.Length;
             }
         }
@@ -96,7 +118,11 @@ internal sealed partial class PromptFile(string path, string name, ColumnPaths? 
             throw new DataException(e.Message.Replace(path, name, StringComparison.Ordinal));
         }
 
-        foreach (var note in report.Notes)
+        var skipped = report.Skipped.Select(rows => $"{string.Join(", ", rows.Value.Places.Take(CutsNamed))}: "
+            + $"{rows.Key}, so {Amounts.Count(rows.Value.Count, "row")} will have no answer").ToList();
+        if (report.Kept == 0)
+            throw new DataException($"{name}: no row has a prompt: fill them in, or name their column with --columns");
+        foreach (var note in report.Notes.Concat(skipped))
             Notes.Say($"note: {note.Replace(path, name, StringComparison.Ordinal)}");
         if (_cut.Count > 0)
             Notes.Say($"warning: {_cut.Count} " + (_cut.Count == 1 ? "prompt is too long for the model and loses its"
@@ -107,10 +133,19 @@ internal sealed partial class PromptFile(string path, string name, ColumnPaths? 
 
     /// <summary>The prompts that <see cref="Check"/> has seen.</summary>
     public IEnumerable<BatchPrompt> Read(SubmittedModel model) =>
-        PreferenceFiles.StreamQuestions(path, new DataReport(), columns, model.Graders is not null).Select((row, index) =>
-            BatchPrompt.Of(row.Prompt) with { Id = row.Id, Columns = row.Columns, IsCut = _cut.Contains(index) });
+        Rows(new DataReport(), model.Graders is not null).Select((row, index) => BatchPrompt.Of(row.Prompt) with
+        {
+            Id = row.Id,
+            Columns = row.Columns,
+            IsCut = _cut.Contains(index),
+            Error = row.Error,
+            Shape = index == 0 ? row.Shape : null,
+        });
 
     public void Dispose() => Temporary?.Delete(recursive: true);
+
+    private IEnumerable<PromptRow> Rows(DataReport report, bool forGraders) =>
+        PreferenceFiles.StreamQuestions(path, report, columns, forGraders, isBatch: true);
 
     private static string EndingOf(string file, bool hasColumns)
     {
@@ -120,6 +155,7 @@ internal sealed partial class PromptFile(string path, string name, ColumnPaths? 
         {
             ['\u001F', ..] => ".jsonl.gz",
             ['P', 'A', 'R', '1', ..] => ".parquet",
+            ['P', 'K', '\u0003', ..] => ".xlsx",
             var text when JsonStart().IsMatch(text) => ".json",
             var text => hasColumns || Header().IsMatch(text) ? ".csv" : ".txt",
         };

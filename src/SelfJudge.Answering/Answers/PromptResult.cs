@@ -48,6 +48,13 @@ internal sealed record PromptResult(int Index, string Job, IReadOnlyList<PromptT
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool PromptCut { get; init; }
 
+    /// <summary>Why the prompt has no answer. It then has no completions, and its winner is -1.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Error { get; init; }
+
+    public static PromptResult Unanswered(string job, int index, BatchPrompt prompt) =>
+        new(index, job, prompt.Turns, "", -1, [], [], []) { Id = prompt.Id, Error = prompt.Error };
+
     public static PromptResult Of(string job, BatchPrompt prompt, PromptOutcome outcome) =>
         Of(job, prompt.ToTurns(), outcome) with { Id = prompt.Id, PromptCut = prompt.IsCut };
 

@@ -1,10 +1,23 @@
 using System.Text;
+using SelfJudge.Preferences.Data;
 
 namespace SelfJudge.Answering.Answers;
 
 /// <summary>Files of one JSON object a line, which a command that was stopped goes on with.</summary>
 internal static class ResultLines
 {
+    private static readonly string[] OtherFormats = [".csv", ".tsv", ".xlsx", ".xls", ".xlsm", ".ods", ".parquet",
+        ".arrow", ".feather", ".gz", ".zip", ".zst", ".bz2", ".xz"];
+
+    /// <summary>Refuses a name that promises another format. A file that was begun as JSON Lines goes on.</summary>
+    /// <param name="endings">Those that the command writes.</param>
+    public static void CheckName(string? file, string endings = ".jsonl")
+    {
+        if (file is not null && RowFiles.Ends(file, OtherFormats) && !(File.Exists(file) && TextRows.HoldsJson(file)))
+            throw new UserError($"--out {file}: these results are not written as {Path.GetExtension(file)}: give the "
+                + $"file a name that ends with {endings}");
+    }
+
     /// <summary>The file's results, one at a time. Once all are read, a last line that a crash has cut short is removed.</summary>
     /// <param name="beginning">How every result's line begins. A file that ends in anything else is not cut.</param>
     /// <param name="parse">Is given each line's place, from 0, and its text.</param>

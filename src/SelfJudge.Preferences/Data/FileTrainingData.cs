@@ -35,11 +35,11 @@ public sealed class FileTrainingData : TrainingData
         var sources = recipe.Pairs is null ? recipe.Sources : [new DataSource { Path = recipe.Pairs }];
         var beside = new DataReport();
         HasOnlyPrompts = sources.All(s => (s.Columns ?? recipe.Columns)?.NamesOnlyPrompts
-            ?? PreferenceFiles.HoldsOnlyPrompts(s.Path, revision));
+            ?? PreferenceFiles.HoldsOnlyPrompts(s.Path, revision, recipe.ReadsAsBefore));
         foreach (var source in sources)
             foreach (var pair in HasOnlyPrompts ? Unanswered(source, recipe, revision, withRows)
                 : PreferenceFiles.StreamPairs(source.Path, seed, Report, recipe.MaxMalformed, source.Columns ?? recipe.Columns, revision,
-                    withRows))
+                    withRows, recipe.ReadsAsBefore))
             {
                 _pairs.Add(pair);
                 rows.Add((Key(pair.Prompt), pair.Principle, source.Weight, pair.IsAnswer));
@@ -53,7 +53,8 @@ public sealed class FileTrainingData : TrainingData
             else
                 training.AddRange(Enumerable.Repeat(i, Copies(rows[i].Weight, chance)));
         foreach (var extra in recipe.ExtraAnswers is null ? []
-            : PreferenceFiles.StreamPairs(recipe.ExtraAnswers, seed, beside, recipe.MaxMalformed, null, revision))
+            : PreferenceFiles.StreamPairs(recipe.ExtraAnswers, seed, beside, recipe.MaxMalformed, null, revision,
+                withRows: false, recipe.ReadsAsBefore))
             if (extra.Principle is null && !heldOut.Contains(Key(extra.Prompt)))
             {
                 answers.Add(_pairs.Count);
@@ -74,7 +75,7 @@ public sealed class FileTrainingData : TrainingData
         var prompts = sources.Count == 0 ? Report : new DataReport();
         _prompts = recipe.Prompts is null ? PromptsAt(overall)
             : Training(PreferenceFiles.StreamPrompts(recipe.Prompts, prompts, recipe.MaxMalformed,
-                revision, withRows), heldOut, recipe.Prompts);
+                revision, withRows, asBefore: recipe.ReadsAsBefore), heldOut, recipe.Prompts);
         Report.NoteAll(beside);
         Report.NoteAll(prompts);
     }
@@ -110,7 +111,8 @@ public sealed class FileTrainingData : TrainingData
 
     // Prompts that are named where pairs would be are held out and weighted as pairs are.
     private IEnumerable<PreferenceExample> Unanswered(DataSource source, DataRecipe recipe, int revision, bool withRows) =>
-        PreferenceFiles.StreamPrompts(source.Path, Report, recipe.MaxMalformed, revision, withRows, source.Columns ?? recipe.Columns)
+        PreferenceFiles.StreamPrompts(source.Path, Report, recipe.MaxMalformed, revision, withRows,
+                source.Columns ?? recipe.Columns, recipe.ReadsAsBefore)
             .Select(prompt => new PreferenceExample(prompt, "", "") { IsAnswer = true });
 
     // Separate methods, so that the lambdas do not capture the constructor's locals.

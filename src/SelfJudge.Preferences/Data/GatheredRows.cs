@@ -14,12 +14,13 @@ internal sealed class GatheredRows
             writer.Write(row.File);
             writer.Write(row.Number);
             writer.Write(row.Value!.Value.GetRawText());
+            writer.Write(row.CleanNumber);
         },
         reader =>
         {
             var (file, number) = (reader.ReadString(), reader.ReadInt64());
             using var json = JsonDocument.Parse(reader.ReadString());
-            return new SourceRow(file, number, json.RootElement.Clone(), null);
+            return new SourceRow(file, number, json.RootElement.Clone(), null) { CleanNumber = reader.ReadInt64() };
         });
 
     private readonly OrderedDictionary<(RowLayout Layout, UInt128 Key), List<int>> _places = [];

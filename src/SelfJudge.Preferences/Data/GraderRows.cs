@@ -23,6 +23,9 @@ internal static class GraderRows
             typed.Clear();
         }
 
+        foreach (var (column, place) in row.Types?.Strays ?? [])
+            report.Note($"\"{column}\" is a text here, unlike in most rows, so graders get the whole column as text", place);
+
         // A column that a layout reads has been put into lower case. Graders find it under both names.
         var recased = original.EnumerateObject().Where(column => !read.Has(column.Name)).ToList();
         if (typed.Count + recased.Count == 0)

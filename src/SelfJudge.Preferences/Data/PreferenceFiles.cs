@@ -15,6 +15,11 @@ public sealed record GivenAnswer(IReadOnlyList<Turn> Prompt, string Answer, int?
 internal sealed record PromptRow(IReadOnlyList<Turn> Prompt, JsonElement Columns)
 {
     public JsonElement? Id => Columns.Value("id");
+
+    public TableShape? Shape { get; init; }
+
+    /// <summary>Why it cannot be answered; null if it can.</summary>
+    public string? Error { get; init; }
 }
 
 /// <summary>A layout in which preference data is published.</summary>
@@ -23,11 +28,12 @@ internal sealed record PromptRow(IReadOnlyList<Turn> Prompt, JsonElement Columns
 /// <param name="HasPairs">Whether its rows compare responses. If not, they hold single answers, which only the policy learns.</param>
 public sealed record PublishedLayout(string Name, IReadOnlyList<string> Columns, string Rule, bool HasPairs);
 
-/// <summary>Reads prompts and preference pairs from a file or folder: JSON Lines (plain or gzipped), JSON, CSV or Parquet. A row's columns
-/// determine its layout (<see cref="KnownLayouts"/>).</summary>
+/// <summary>Reads prompts and preference pairs from a file or folder: JSON Lines (plain or gzipped), JSON, a table or Parquet. A row's
+/// columns determine its layout (<see cref="KnownLayouts"/>).</summary>
 public static class PreferenceFiles
 {
     private const int RowsLookedAt = 100;
+    private const string EmptyPrompt = "the prompt is empty";
 
     private static readonly string[] AnswerKeys = ["answer", "output", "response"];
 
@@ -53,9 +59,13 @@ public static class PreferenceFiles
     /// <summary>As <see cref="ReadPrompts(string, DataReport, double)"/>, a prompt at a time; what is wrong with the path as a whole is
     /// said at its end.</summary>
     internal static IEnumerable<IReadOnlyList<Turn>> StreamPrompts(string path, DataReport report, double maxMalformed,
-        int revision = Revisions.Latest, bool withRows = false, ColumnPaths? columns = null) =>
+        int revision = Revisions.Latest, bool withRows = false, ColumnPaths? columns = null, bool asBefore = false) =>
         Read<IReadOnlyList<Turn>>(path, report, maxMalformed,
-            (columns is null ? RowLayouts.OfPrompts(revision) : RowLayouts.By(columns, revision)) with { KeepsRows = withRows },
+            (columns is null ? RowLayouts.OfPrompts(revision) : RowLayouts.By(columns, revision)) with
+            {
+                KeepsRows = withRows,
+                ReadsAsBefore = asBefore,
+            },
             (comparisons, row) =>
                 ([.. comparisons.Select(c => withRows ? GraderRows.Attach(PromptOf(c), row, revision, report) : PromptOf(c))], null));
 
@@ -76,10 +86,23 @@ public static class PreferenceFiles
         StreamQuestions(path, report, null, forGraders: true).Select(row => (row.Prompt, row.Id));
 
     /// <summary>Prompts that are to be answered, each with its row.</summary>
-    internal static IEnumerable<PromptRow> StreamQuestions(string path, DataReport report, ColumnPaths? columns, bool forGraders) =>
-        Read<PromptRow>(path, report, 0, (columns is null ? RowLayouts.OfQuestions : RowLayouts.By(columns)) with { KeepsRows = true },
-            (comparisons, row) => ([.. comparisons.Select(PromptOf).Select(prompt => new PromptRow(
-                forGraders ? GraderRows.Attach(prompt, row, Revisions.Latest, report) : prompt, row.Original!.Value))], null));
+    /// <param name="isBatch">Whether a row without a prompt is given too, with its error.</param>
+    internal static IEnumerable<PromptRow> StreamQuestions(string path, DataReport report, ColumnPaths? columns,
+        bool forGraders, bool isBatch = false)
+    {
+        var layouts = columns is null ? RowLayouts.OfQuestions : RowLayouts.By(columns);
+        return Read<PromptRow>(path, report, 0, layouts with { KeepsRows = true, IsForAnswers = isBatch },
+            (comparisons, row) => ([.. comparisons.Select(comparison => Asked(PromptOf(comparison), row))], null),
+            row => new([new Turn(Role.User, "")], row.Original!.Value) { Shape = row.Shape, Error = EmptyPrompt });
+
+        PromptRow Asked(IReadOnlyList<Turn> prompt, SourceRow row)
+        {
+            if (isBatch && string.IsNullOrWhiteSpace(prompt[^1].Content))
+                report.Note("the prompt is an empty text, which the model answers as it stands", row.Place);
+            prompt = forGraders ? GraderRows.Attach(prompt, row, Revisions.Latest, report) : prompt;
+            return new PromptRow(prompt, row.Original!.Value) { Shape = row.Shape };
+        }
+    }
 
     /// <summary>Reads a dialogue in the form that rows use: a list of <c>{role, content}</c>.</summary>
     /// <exception cref="KeyNotFoundException">The value is not a dialogue, or is empty; the message says why.</exception>
@@ -90,7 +113,8 @@ public static class PreferenceFiles
     /// must be valid.</summary>
     /// <exception cref="DataException">A row is malformed, or there is none; the message names file and line.</exception>
     public static IReadOnlyList<GivenAnswer> ReadAnswers(string path) =>
-        ReadRows(path, row => new GivenAnswer(RowTurns.Behind(PromptColumns.SystemOf(row), KnownLayouts.Prompt(row)),
+        ReadRows(path, row => $"{row.Value("error")}" != EmptyPrompt, row => new GivenAnswer(
+            RowTurns.Behind(PromptColumns.SystemOf(row), KnownLayouts.Prompt(row)),
             ThoughtMarks.Marked(row.Text(Array.Find(AnswerKeys, key => row.Value(key) is not null)
                 ?? Array.Find(AnswerKeys, key => row.Has(key)) ?? "answer"),
                 row.Has("thoughts") ? row.Value("response")?.ToString() : null),
@@ -112,14 +136,20 @@ public static class PreferenceFiles
         StreamPairs(path, seed, report, maxMalformed, columns, revision, withRows: false);
 
     internal static IEnumerable<PreferenceExample> StreamPairs(string path, ulong seed, DataReport report, double maxMalformed,
-        ColumnPaths? columns, int revision, bool withRows) =>
-        Read(path, report, maxMalformed, RowLayouts.By(columns, revision) with { KeepsRows = withRows }, (comparisons, row) =>
+        ColumnPaths? columns, int revision, bool withRows, bool asBefore = false) =>
+        StreamPairs(path, seed, report, maxMalformed,
+            RowLayouts.By(columns, revision) with { KeepsRows = withRows, ReadsAsBefore = asBefore });
+
+    private static IEnumerable<PreferenceExample> StreamPairs(string path, ulong seed, DataReport report,
+        double maxMalformed, RowLayouts layouts) =>
+        Read(path, report, maxMalformed, layouts, (comparisons, row) =>
         {
-            var random = Draws(seed, row.Number);
+            var random = Draws(seed, row.CleanNumber);
             var made = comparisons.Select(c => c.Pairs(random)).Select(m =>
                 m with { Skipped = m.Skipped ?? m.Pairs.Select(RowComparison.Problem).FirstOrDefault(p => p is not null) }).ToList();
             List<PreferenceExample> pairs = [.. made.Where(m => m.Skipped is null).SelectMany(m => m.Pairs)
-                .Select(pair => withRows ? pair with { Prompt = GraderRows.Attach(pair.Prompt, row, revision, report) } : pair)];
+                .Select(pair => layouts.KeepsRows
+                    ? pair with { Prompt = GraderRows.Attach(pair.Prompt, row, layouts.Revision, report) } : pair)];
             return (pairs, pairs.Count > 0 ? null : made.Select(m => m.Skipped).FirstOrDefault() ?? "no responses to compare");
         });
 
@@ -127,21 +157,25 @@ public static class PreferenceFiles
     /// <param name="read">Parses a row, and throws a <see cref="FormatException"/> if the row is invalid.</param>
     /// <exception cref="DataException">A row is malformed, or there is none; the message names file and line.</exception>
     public static IReadOnlyList<T> ReadRows<T>(string path, Func<JsonElement, T> read)
+        where T : class => ReadRows(path, _ => true, read);
+
+    private static List<T> ReadRows<T>(string path, Func<JsonElement, bool> isWanted, Func<JsonElement, T> read)
         where T : class
     {
-        List<T> rows = [.. RowFiles.Find(path).SelectMany(f => RowFiles.Read(f))
+        List<T> rows = [.. RowFiles.DataOf(path, RowLayouts.Known).Where(row => row.Value is not { } json || isWanted(json))
             .Select(row => Understood(row, read, out var problem) ?? throw new DataException($"{row.Place}: {problem}"))];
         return rows.Count > 0 ? rows : throw new DataException($"{path}: holds no rows");
     }
 
     /// <summary>Whether a path's first rows all have a prompt, and none of them a response in a known layout.</summary>
-    internal static bool HoldsOnlyPrompts(string path, int revision)
+    /// <param name="responses">The columns that show that responses were meant, if not the usual ones.</param>
+    internal static bool HoldsOnlyPrompts(string path, int revision, bool asBefore = false, string[]? responses = null)
     {
-        var layouts = RowLayouts.OfPrompts(revision);
+        var layouts = RowLayouts.OfPrompts(revision) with { ReadsAsBefore = asBefore };
         List<SourceRow> first;
         try
         {
-            first = [.. RowFiles.Find(path, null, revision).SelectMany(f => RowFiles.Read(f, layouts)).Take(RowsLookedAt)];
+            first = [.. RowFiles.DataOf(path, layouts).Take(RowsLookedAt)];
         }
         catch (DataException)
         {
@@ -150,7 +184,7 @@ public static class PreferenceFiles
         }
         bool IsPrompt(JsonElement row) => layouts.Of(row) == KnownLayouts.Prompts
             && (row.Has("prompt") || row.Has("instruction") || KnownLayouts.OpenDialogue(row) is not null)
-            && !Array.Exists(["chosen", "rejected", "completion", "output"], key => row.Has(key));
+            && !Array.Exists(responses ?? ["chosen", "rejected", "completion", "output"], key => row.Has(key));
         // Rows that cannot be read at all are reported by whoever reads them.
         var verdicts = first.Select(row => Understood(row, json => Tuple.Create(IsPrompt(layouts.Normalize(json, _ => { }))), out _))
             .OfType<Tuple<bool>>().ToList();
@@ -164,7 +198,8 @@ public static class PreferenceFiles
         row.Prompt is [.., { Role: Role.User }] ? row.Prompt : throw new KeyNotFoundException("a prompt ends with a user's turn");
 
     private static IEnumerable<T> Read<T>(string path, DataReport report, double maxMalformed, RowLayouts layouts,
-        Func<IEnumerable<RowComparison>, SourceRow, (IReadOnlyList<T>, string?)> read)
+        Func<IEnumerable<RowComparison>, SourceRow, (IReadOnlyList<T>, string?)> read,
+        Func<SourceRow, T>? withoutPrompt = null)
     {
         var before = report.Read;
         var gathered = new GatheredRows();
@@ -179,7 +214,15 @@ public static class PreferenceFiles
                 foreach (var column in JudgedAnswers.Unread(row.Value!.Value))
                     Note($"the column \"{column}\" is not read, and the answer is learned whatever it says; "
                         + "\"label\": false marks a bad one");
-            if (layout is null)
+            if (source.Skipped is { } reason)
+                report.Skip(reason, row.Place);
+            else if (layouts.IsForAnswers && row.Value is { } value && layouts.HasEmptyPrompt(value)
+                && (layout is null || Understood(row, json => layouts.Read(layout, [json], _ => { }), out _) is null))
+            {
+                report.Skip(EmptyPrompt, row.Place);
+                yield return withoutPrompt!(row);
+            }
+            else if (layout is null)
                 report.Refuse(problem!, row.Place);
             else if (layout.Together is not null)
                 gathered.Add(layout, row, Understood(row, layouts.SystemOf, out _) ?? "");
@@ -190,6 +233,9 @@ public static class PreferenceFiles
         }
         foreach (var (layout, rows) in gathered.Groups())
         {
+            if (layouts.IsForAnswers && rows.Count > 1)
+                report.Note($"rows of {layout.Name} with the same prompt get one answer; --columns prompt=NAME gives each its own",
+                    rows[0].Place);
             foreach (var item in Items(layouts, layout, rows, report, read))
                 yield return item;
             report.CheckSoFar(maxMalformed);

@@ -41,7 +41,7 @@ public static class ScoredRows
     public static IEnumerable<ScoredRow> Read(string path, bool verbatim, int? vocabulary = null, ColumnPaths? columns = null)
     {
         var (row, layouts) = (0, RowLayouts.By(columns));
-        foreach (var source in RowFiles.Find(path).SelectMany(f => RowFiles.Read(f, layouts)))
+        foreach (var source in RowFiles.DataOf(path, layouts))
             yield return Parse(source, row++, layouts, verbatim, vocabulary);
         if (row == 0)
             throw new DataException($"{path}: holds no rows");
@@ -65,7 +65,7 @@ public static class ScoredRows
             if (!(areTexts && verbatim))
             {
                 var (pairs, skipped) = layout.Together is null && layouts.Read(layout, [json], _ => { }) is [var comparison]
-                    ? comparison.Pairs(PreferenceFiles.Draws(Seed, source.Number))
+                    ? comparison.Pairs(PreferenceFiles.Draws(Seed, source.CleanNumber))
                     : throw Bad($"a row of {layout.Name} is not one pair: write the pairs with 'selfjudge data export', and score those");
                 if (skipped is null)
                     return !pairs[0].IsAnswer

@@ -233,6 +233,9 @@ public sealed record DataRecipe
 
     [Setting("The largest share of malformed rows with which a run starts.", AtLeast = 0, AtMost = 1)]
     public double MaxMalformed { get; init; } = 0.01;
+
+    /// <summary>Whether files are read as version 0.3.0 read them. It is no key: a run's folder decides.</summary>
+    internal bool ReadsAsBefore { get; init; }
 }
 
 /// <summary>One of several sources of pairs.</summary>

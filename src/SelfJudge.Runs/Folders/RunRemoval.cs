@@ -57,7 +57,7 @@ public sealed class RunRemoval
     // Recipe and marker come last, so that a removal that was stopped can be repeated.
     private string[] Results() => [_run.Stages, In("final"), In("adapter"), In("last-step.jsonl"), In("judged-pairs.jsonl"), _run.Metrics,
         _run.Interruptions, _run.Hosts, _run.StageResults, _run.Answers, _run.Brackets, _run.Data, _run.Report, _run.Result,
-        _run.Questions, _run.Labels, In(ProbeFile.Name), _run.Recipe, _run.Marker];
+        _run.Questions, _run.Labels, In(ProbeFile.Name), _run.DataReader, _run.Recipe, _run.Marker];
 
     // The last stage's start stays too: it is the base of an adapter, and the reference of a tournament's prior.
     private IEnumerable<string> EarlierModels()

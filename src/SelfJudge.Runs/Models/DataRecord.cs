@@ -13,6 +13,11 @@ namespace SelfJudge.Runs.Models;
 /// </summary>
 internal static class DataRecord
 {
+    /// <summary>The recipe by which a run gets the rows that it began with, even if an earlier version read them.</summary>
+    public static Recipe AsBegun(RunFolder run, Recipe recipe) =>
+        recipe.Data.WorldPairs > 0 || File.Exists(run.DataReader) || !HasLearned(run) ? recipe
+            : recipe with { Data = recipe.Data with { ReadsAsBefore = true } };
+
     /// <summary>Records the files if nothing has been learned from them yet, and otherwise compares them with the record.</summary>
     /// <exception cref="DataException">A file has changed, come or gone.</exception>
     public static void Keep(RunFolder run, Recipe recipe)
@@ -23,6 +28,8 @@ internal static class DataRecord
         var now = files.Distinct().ToDictionary(file => file, ModelFiles.HashOf);
         if (now.Count == 0)
             return;
+        if (!HasLearned(run))
+            AtomicFolder.WriteFile(run.DataReader, "{\"version\":2}\n");
         // Earlier versions kept no record, so theirs begins now.
         if (!File.Exists(run.Data) || !HasLearned(run))
         {

@@ -102,7 +102,7 @@ internal sealed class StageTraining : IAsyncDisposable
         var recipe = RequestedRecipes.Of(run);
         var stage = recipe.Stages.Single(s => s.Name == stageName);
         var folder = new RunFolder(run.Folder);
-        var data = await catalog.Get(runId, recipe);
+        var data = await catalog.Get(runId, DataRecord.AsBegun(folder, recipe));
         var checkpoints = new CheckpointStore(folder.Checkpoints, recipe.KeepCheckpoints);
         var epoch = checkpoints.TakeOver(epochFloor);
         var initial = await RunModels.EnsureLoaded(host, runId, recipe, folder, stage.From);

@@ -12,12 +12,18 @@ internal sealed partial class ColumnTypes
     private static readonly HashSet<string> Missing = ["", "#N/A", "#N/A N/A", "#NA", "-NaN", "-nan", "<NA>", "N/A", "NA", "NULL", "NaN",
         "None", "n/a", "nan", "null"];
 
-    private readonly Dictionary<string, Kind> _kinds = [];
+    // A column has stray texts if it has this many other values for each of them.
+    private const int ValuesPerStray = 9;
 
-    public ColumnTypes(IEnumerable<JsonElement> rows)
+    private readonly Dictionary<string, Kind> _kinds = [];
+    private readonly Dictionary<string, long> _balance = [];
+    private readonly Dictionary<string, string> _firstText = [];
+
+    public ColumnTypes(IEnumerable<SourceRow> rows)
     {
-        foreach (var cell in rows.SelectMany(row => row.EnumerateObject()))
-            _kinds[cell.Name] = _kinds.GetValueOrDefault(cell.Name) | KindOf($"{cell.Value}".Trim());
+        foreach (var row in rows.Where(row => row.Value is not null))
+            foreach (var cell in row.Value!.Value.EnumerateObject())
+                Add(cell.Name, KindOf($"{cell.Value}".Trim()), row);
     }
 
     // A whole number fits into a column of real ones.
@@ -27,6 +33,10 @@ internal sealed partial class ColumnTypes
     /// <summary>The columns that are not text.</summary>
     public IEnumerable<string> Typed =>
         _kinds.Where(column => column.Value is Kind.Whole or Kind.Real or Kind.Truth).Select(column => column.Key);
+
+    /// <summary>The columns that only a few cells keep from having a type, each with the first of those.</summary>
+    public IEnumerable<(string Column, string Place)> Strays =>
+        _firstText.Where(first => _balance[first.Key] >= 0).Select(first => (first.Key, first.Value));
 
     /// <summary>The value of a cell in one of the <see cref="Typed"/> columns.</summary>
     public JsonNode? ValueOf(string column, string cell) => Missing.Contains(cell = cell.Trim()) ? null : _kinds[column] switch
@@ -39,6 +49,15 @@ internal sealed partial class ColumnTypes
     /// <summary>A number as JSON, written so that Python reads a float even if it is whole.</summary>
     public static string Real(double number) =>
         number.ToString(CultureInfo.InvariantCulture) is var text && text.AsSpan().ContainsAny('.', 'E') ? text : text + ".0";
+
+    private void Add(string column, Kind kind, SourceRow row)
+    {
+        _kinds[column] = _kinds.GetValueOrDefault(column) | kind;
+        if (kind != Kind.None)
+            _balance[column] = _balance.GetValueOrDefault(column) + (kind == Kind.Text ? -ValuesPerStray : 1);
+        if (kind == Kind.Text && !_firstText.ContainsKey(column))
+            _firstText[column] = row.Place;
+    }
 
     private static Kind KindOf(string cell) => cell switch
     {

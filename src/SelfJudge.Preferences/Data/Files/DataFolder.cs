@@ -46,7 +46,7 @@ internal static partial class DataFolder
 
     private static List<string> TrainingFiles(string folder, List<string> all, DataReport? report)
     {
-        var files = all.FindAll(f => RowFiles.Ends(f, [.. Extensions, .. Tables]));
+        var files = all.FindAll(f => RowFiles.Ends(f, [.. Extensions, .. Tables, RowFiles.Workbook]));
         string Name(string file) => Path.GetRelativePath(folder, file).Replace('\\', '/');
         void LeaveOut(string why, Predicate<string> matches, bool unlessAll)
         {
@@ -59,6 +59,8 @@ internal static partial class DataFolder
         }
         LeaveOut("hidden", IsHidden, unlessAll: false);
         LeaveOut("metadata", IsMetadata, unlessAll: false);
+        LeaveOut("locks of open workbooks", name => Path.GetFileName(name) is ['~', '$', ..], unlessAll: false);
+        LeaveOut("workbooks beside other data", name => RowFiles.Ends(name, RowFiles.Workbook), unlessAll: true);
         LeaveOut("validation or test data", name => SplitOf(name) != DataSplit.Train, unlessAll: true);
         LeaveOut("tables beside JSON or Parquet", name => RowFiles.Ends(name, Tables), unlessAll: true);
         return files;

@@ -35,7 +35,7 @@ internal static class ParquetChecks
 
     /// <summary>What the headers of a column's pages say: each says how much it unpacks to.</summary>
     /// <exception cref="InvalidDataException">There is no room for it, or it is more than the bound.</exception>
-    public static void Pages(ColumnMetaData column, string name, EndingFile stream)
+    public static void Pages(ColumnMetaData column, string name, EndingFile stream, long longestValue)
     {
         InvalidDataException Damaged(string what) => new($"column {name}: {what}");
         var at = new[] { column.DictionaryPageOffset ?? 0, column.DataPageOffset, column.IndexPageOffset ?? 0 }.Where(o => o != 0)
@@ -64,6 +64,8 @@ internal static class ParquetChecks
             unpacked += size;
             if (unpacked > MaxColumnBytes)
                 throw Damaged($"a row group of it has more than {MaxColumnBytes >> 20} MiB: write the file with smaller row groups");
+            if (size / Math.Max(1, count) > longestValue)
+                throw Damaged(RowFiles.TooLong);
             values += type == 2 ? 0 : count;
             at += packed;
         }

@@ -17,6 +17,9 @@ internal sealed class ParquetColumn(IReadOnlyList<string> path, int definition, 
     public int Repetition { get; } = repetition;
     public DataField? Field { get; set; }
 
+    /// <summary>Whether dates become texts. Otherwise they are null.</summary>
+    public bool ReadsDates { get; set; }
+
     /// <summary>The definition level of the next entry.</summary>
     public int LevelHere => _at >= _count ? throw new InvalidDataException($"column {this} has fewer values than its rows")
         : Definition == 0 ? 0 : _definitions[_at];
@@ -45,6 +48,7 @@ internal sealed class ParquetColumn(IReadOnlyList<string> path, int definition, 
             RawColumnData<float> d => (d.Values.Length, (w, i) => Number(w, d.Values[i])),
             RawColumnData<bool> d => (d.Values.Length, (w, i) => w.WriteBooleanValue(d.Values[i])),
             RawColumnData<double> d => (d.Values.Length, (w, i) => Number(w, d.Values[i])),
+            RawColumnData<DateTime> d when ReadsDates => (d.Values.Length, (w, i) => Date(w, d.Values[i])),
             // nothing that a row is read by
             _ => (Definition > 0 ? _definitions.Length : int.MaxValue, (Action<Utf8JsonWriter, int>)((w, _) => w.WriteNullValue())),
         };
@@ -61,6 +65,13 @@ internal sealed class ParquetColumn(IReadOnlyList<string> path, int definition, 
     public void Pass() => _at++;
 
     public override string ToString() => string.Join('.', Path);
+
+    private void Date(Utf8JsonWriter writer, DateTime value)
+    {
+        var isUtc = Field!.SchemaElement!.LogicalType?.TIMESTAMP?.IsAdjustedToUTC == true;
+        var kind = isUtc ? DateTimeKind.Utc : DateTimeKind.Unspecified;
+        writer.WriteStringValue(CellTexts.Of(DateTime.SpecifyKind(value, kind)));
+    }
 
     private static void Number(Utf8JsonWriter writer, double value)
     {

@@ -22,6 +22,8 @@ internal static class ParquetRows
         {
             if (keys.Contains(field.Name) || !(layouts.KeepsRows || keys.Contains(RowLayouts.EveryKey)))
                 return keys.Contains(field.Name);
+            if (layouts.IsForAnswers && IsDate(field))
+                return true;
             if (!HasJsonForm(field))
                 note?.Invoke($"the column \"{field.Name}\" is left out, because JSON has no such type");
             return HasJsonForm(field);
@@ -32,15 +34,23 @@ internal static class ParquetRows
             note?.Invoke(layouts.Unread(column));
         if (leaves.Count == 0)
             throw new DataException($"{file}: has no known column, only {string.Join(", ", names.Take(6))}. "
-                + layouts.Expected);
+                + layouts.Expected(names));
+        var dates = leaves.Where(leaf => leaf.Path.Count == 1 && IsDate(leaf.Field!.SchemaElement!));
+        var shape = new TableShape { Dates = [.. dates.Select(leaf => leaf.Path[0])] };
+        leaves.ForEach(leaf => leaf.ReadsDates = layouts.IsForAnswers);
+        var longest = layouts.ReadsAsBefore ? long.MaxValue : JsonRows.MaxRowBytes;
         var number = 0L;
         for (var group = 0; group < reader.RowGroupCount; group++)
         {
-            var rows = Guard(file, () => Load(reader, group, leaves, stream));
+            var rows = Guard(file, () => Load(reader, group, leaves, stream, longest));
             for (var i = 0; i < rows; i++)
-                yield return Guard(file, () => Row(file, ++number, fields));
+                yield return Guard(file, () => Row(file, ++number, fields)) with { Shape = shape };
         }
     }
+
+    private static bool IsDate(SchemaElement field) => field.Type == Parquet.Meta.Type.INT96
+        || field.LogicalType is { DATE: not null } or { TIMESTAMP: not null }
+        || field.ConvertedType is ConvertedType.DATE or ConvertedType.TIMESTAMP_MILLIS or ConvertedType.TIMESTAMP_MICROS;
 
     // Texts, numbers, truth values, lists and structs. Raw bytes, times and maps have none.
     private static bool HasJsonForm(SchemaElement field) => field.LogicalType is { } type
@@ -125,7 +135,7 @@ internal static class ParquetRows
     }
 
     // How many rows the group has.
-    private static int Load(ParquetReader reader, int group, List<ParquetColumn> leaves, EndingFile stream)
+    private static int Load(ParquetReader reader, int group, List<ParquetColumn> leaves, EndingFile stream, long longest)
     {
         var rows = reader.OpenRowGroupReader(group);
         // Values may take next to no room, where they repeat.
@@ -136,7 +146,7 @@ internal static class ParquetRows
             var column = rows.GetMetadata(leaf.Field!)?.MetaData
                 ?? throw new InvalidDataException($"row group {group + 1} has no column {leaf}");
             Bounded(column.NumValues, $"values of {leaf}");
-            ParquetChecks.Pages(column, $"{leaf}", stream);
+            ParquetChecks.Pages(column, $"{leaf}", stream, longest);
             leaf.Take(rows.ReadRawColumnDataBaseAsync(leaf.Field!).AsTask().GetAwaiter().GetResult());
         }
         return (int)rows.RowCount;
@@ -160,8 +170,7 @@ internal static class ParquetRows
             writer.WriteEndObject();
         }
         if (bytes.WrittenCount > JsonRows.MaxRowBytes)
-            return new SourceRow(file, number, null,
-                $"the row has more than {JsonRows.MaxRowBytes >> 20} MiB, the most that a row may have");
+            return new SourceRow(file, number, null, RowFiles.TooLong);
         using var json = JsonDocument.Parse(bytes.WrittenMemory);
         return new SourceRow(file, number, json.RootElement.Clone(), null);
     }

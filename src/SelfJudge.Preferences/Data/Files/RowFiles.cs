@@ -13,16 +13,25 @@ internal sealed record SourceRow(string File, long Number, JsonElement? Value, s
     public string Place => $"{File}:{Number}";
 
     /// <summary>The row as its file has it, whatever was made of <see cref="Value"/> since.</summary>
-    public JsonElement? Original { get; } = Value;
+    public JsonElement? Original { get; init; } = Value;
+
+    /// <summary>Its number without titles, comments and repeated headers. Its random choices follow from it.</summary>
+    public long CleanNumber { get; init; } = Number;
+
+    /// <summary>What it is instead of data, such as a repeated header. It then has no value and no problem.</summary>
+    public string? Skipped { get; init; }
+
+    /// <summary>Null unless it is a table's, and rows are kept whole.</summary>
+    public TableShape? Shape { get; init; }
 
     /// <summary>The columns of its table that hold only numbers or only truth values. Cells are read as text.</summary>
     public ColumnTypes? Types { get; init; }
 }
 
-/// <summary>Rows of JSON Lines, of JSON, both gzipped or not, of CSV and of Parquet, one at a time.</summary>
+/// <summary>Rows of JSON Lines, of JSON, both gzipped or not, of CSV, of workbooks and of Parquet, one at a time.</summary>
 internal static class RowFiles
 {
-    private const string Parquet = ".parquet";
+    public const string Parquet = ".parquet", Workbook = ".xlsx";
 
     // What unpacks to more than this, and to so many times its own size, is made to fill a machine. Texts pack 3 to 20 times.
     private const long MostUnpacked = 1L << 30;
@@ -31,6 +40,9 @@ internal static class RowFiles
     public const string NotUtf8 = "is not in UTF-8: save it as UTF-8, or convert it, as 'iconv -f WINDOWS-1252 -t UTF-8' does";
     public const string Arrow = "holds Arrow data, as save_to_disk writes it, which is not read: make JSON Lines of its training split "
         + "in Python, with datasets.load_from_disk(FOLDER) and to_json(\"train.jsonl\")";
+
+    public static string TooLong =>
+        $"the row has more than {JsonRows.MaxRowBytes >> 20} MiB, the most that a row may have";
 
     /// <summary>The data files that a path stands for: itself, or the training files of a folder.</summary>
     /// <exception cref="DataException">There is none.</exception>
@@ -49,11 +61,29 @@ internal static class RowFiles
     {
         CheckKind(file);
         layouts ??= RowLayouts.Known;
-        return Ends(file, Parquet) ? ParquetRows.Read(file, layouts, note)
-            : Ends(file, ".csv", ".tsv") ? TableRows.Read(file, layouts, note)
-            : Ends(file, ".json", ".json.gz") ? JsonRows.OfValues(file, Text(file))
-            : Ends(file, ".txt") && layouts.TakesPrompts && !TextRows.HoldsJson(file) ? TextRows.Read(file)
-            : JsonRows.OfLines(file, Text(file));
+        if (Ends(file, Parquet))
+            return ParquetRows.Read(file, layouts, note);
+        // Earlier versions wrote their results as JSON Lines under any name.
+        if (Ends(file, Workbook) && !TextRows.HoldsJson(file))
+            return WorkbookRows.Read(file, layouts, note);
+        var isText = Ends(file, ".txt") && !TextRows.HoldsJson(file);
+        if (Ends(file, ".csv", ".tsv") || isText && !layouts.ReadsAsBefore && TextRows.HoldsTable(file, layouts))
+            return CsvDialect.Read(file, layouts, note);
+        if (isText && layouts.NamesPrompts("prompt"))
+            return TextRows.Read(file, note);
+        return Ends(file, ".json", ".json.gz") ? JsonRows.OfValues(file, Text(file)) : JsonRows.OfLines(file, Text(file));
+    }
+
+    /// <summary>The rows of a path that are data, for readers that keep no report.</summary>
+    public static IEnumerable<SourceRow> DataOf(string path, RowLayouts layouts) => Find(path, null, layouts.Revision)
+        .SelectMany(file => Read(file, layouts)).Where(row => row.Skipped is null);
+
+    /// <exception cref="DataException">The file unpacks to more than data does.</exception>
+    public static void CheckUnpacked(string file, long packed, long unpacked)
+    {
+        if (unpacked > MostUnpacked && unpacked > MostTimes * packed)
+            throw new DataException($"{file}: {packed} bytes unpack to more than {unpacked}, which is implausible for "
+                + "a data file; unpack it and check its content");
     }
 
     // What is something else than its name says is called what it is.
@@ -67,9 +97,11 @@ internal static class RowFiles
             throw new DataException($"{file}: is a Git LFS pointer, not the data it stands for: fetch that with 'git lfs pull'");
         if (start.StartsWith((ReadOnlySpan<byte>)[0x1F, 0x8B]) && !IsPacked(file))
             throw new DataException($"{file}: is compressed by gzip: give it a name that ends with .gz, or unpack it");
-        if (start.StartsWith("PK\u0003\u0004"u8))
-            throw new DataException(Ends(file, ".xlsx", ".ods") ? $"{file}: is a workbook: save its sheet as CSV in UTF-8"
-                : $"{file}: is a ZIP archive: unpack it");
+        var isZip = start.StartsWith("PK\u0003\u0004"u8);
+        if (start is [0xD0, 0xCF, 0x11, 0xE0, ..] || isZip && Ends(file, ".ods", ".xlsm", ".xlsb", ".numbers"))
+            throw new DataException($"{file}: is a workbook that is not read: save it as .xlsx, without a password");
+        if (isZip && !Ends(file, Workbook))
+            throw new DataException($"{file}: is a ZIP archive: unpack it");
         if (Ends(file, ".zst", ".bz2", ".xz", ".7z", ".tar", ".tgz", ".tar.gz", ".csv.gz", ".tsv.gz"))
             throw new DataException($"{file}: is packed in a way that is not read: unpack it");
         if (Ends(file, ".arrow"))
@@ -108,10 +140,8 @@ internal static class RowFiles
                     throw new DataException($"{file}: truncated: the gzip stream ends too soon. Fetch the file again.");
                 yield break;
             }
-            if (stream is GZipStream && total > MostUnpacked && total > MostTimes * source.Length)
-                throw new DataException(
-                    $"{file}: {source.Length} bytes unpack to more than {total}, which is implausible for a data file; unpack it and check "
-                    + $"its content");
+            if (stream is GZipStream)
+                CheckUnpacked(file, source.Length, total);
             yield return buffer.AsMemory(start, count - start);
         }
     }

@@ -1,120 +1,108 @@
-using System.Text;
 using System.Text.Json;
-using Sylvan.Data.Csv;
 
 namespace SelfJudge.Preferences.Data;
 
-/// <summary>Rows of CSV and TSV files, whose first line names the columns. Every cell is a text; an empty one is no value.</summary>
-internal static class TableRows
+/// <summary>
+/// Makes rows of the records of a text table or a sheet. Every record below the header that is not blank gives one.
+/// Layouts get each cell as a text, and an empty one as no value.
+/// </summary>
+internal sealed class TableRows(string file, IEnumerable<TableRecord> records, TableHeader header, RowLayouts layouts)
 {
-    private const string Delimiters = ",;\t|";
+    // The places of the unnamed columns that have values.
+    private readonly HashSet<int> _unnamed = [];
+    private readonly HashSet<string> _dates = [];
 
-    private static readonly string TooLong = $"the row has more than {JsonRows.MaxRowBytes >> 20} MiB, the most that a row may have";
-
-    private static readonly UTF8Encoding Strict = new(encoderShouldEmitUTF8Identifier: true, throwOnInvalidBytes: true);
-
-    /// <summary>Rows are numbered as a spreadsheet shows them: the first below the header is 2.</summary>
-    /// <exception cref="DataException">The file is no such table.</exception>
-    public static IEnumerable<SourceRow> Read(string file, RowLayouts layouts, Action<string>? note)
+    /// <summary>Rows are numbered as a spreadsheet shows them.</summary>
+    /// <exception cref="DataException">The records are no table.</exception>
+    public IEnumerable<SourceRow> Read(char separator, Action<string>? note)
     {
-        var types = layouts.KeepsRows ? new ColumnTypes(Cells(file, layouts, null).Select(row => row.Value).OfType<JsonElement>()) : null;
-        return Cells(file, layouts, note).Select(row => row with { Types = types });
-    }
-
-    /// <exception cref="DataException">The file is not in UTF-8, or a line is too long.</exception>
-    public static IEnumerable<string> TextLines(string file)
-    {
-        using var text = new StreamReader(file, Strict, detectEncodingFromByteOrderMarks: true);
-        while (Checked(file, text.ReadLine) is { } line)
-            yield return line.Length <= JsonRows.MaxRowBytes ? line : throw new DataException($"{file}: {TooLong}");
-    }
-
-    private static IEnumerable<SourceRow> Cells(string file, RowLayouts layouts, Action<string>? note)
-    {
-        var isUnquoted = IsUnquoted(file);
-        if (isUnquoted)
-            note?.Invoke("its quotes do not enclose cells, so they are read as text");
-        string[]? names = null;
-        var isSpaced = false;
-        var number = 0;
-        foreach (var line in isUnquoted ? Lines(file) : Records(file))
+        if (header.IsDoubtful)
+            throw new DataException($"{file}:{header.Place + 1}: this row looks like the header, but what is above it "
+                + "is as wide as the table: delete the title, or name the first row's columns with --columns");
+        if (header.Titles > 0)
+            note?.Invoke($"the header is row {header.Place + 1}, and what is above it is left out as a title");
+        if (!layouts.KeepsRows)
+            return Rows();
+        var types = new ColumnTypes(Rows());
+        var shape = new TableShape
         {
-            var cells = isSpaced ? [line[0], .. line.Skip(1).Select(cell => cell.StartsWith(' ') ? cell[1..] : cell)] : line;
-            if (++number == 1 && cells[0] == "sep=" || cells.All(string.IsNullOrWhiteSpace))
+            Separator = separator,
+            Unnamed = [.. _unnamed.Select(MadeUpName)],
+            Dates = [.. _dates],
+        };
+        return Rows().Select(row => row with { Types = types, Shape = shape });
+    }
+
+    private IEnumerable<SourceRow> Rows()
+    {
+        var names = Checked(header.Record.Names());
+        var surplus = header.Titles > 0 ? header.Place : header.Above.Count(record => record.IsComment);
+        foreach (var (place, record) in records.Index().Skip(header.Place))
+        {
+            if (record.Problem is { } problem)
+                throw new DataException(
+                    $"{file}:{place + 1}: not CSV: {problem}. A quote inside a quoted text is written twice.");
+            surplus += record.IsComment ? 1 : 0;
+            if (place == header.Place || record.Filled == 0)
                 continue;
-            if (names is null)
+            var row = new SourceRow(file, place + 1, null, null) { CleanNumber = place + 1 - surplus };
+            if (!layouts.ReadsAsBefore && header.Repeated(record) is { } repeated)
             {
-                names = Header(file, cells);
-                if (cells.Length == 1 || !cells.Skip(1).All(cell => cell.StartsWith(' ')))
-                    continue;
-                isSpaced = layouts.IsCorrected;
-                note?.Invoke("the blank after each delimiter is " + (isSpaced ? "left out" : $"read as text {RowLayouts.ToCorrect}"));
+                names = Checked(repeated);
+                row = row with { Skipped = "a repeated header" };
             }
-            else if (cells.Skip(names.Length).Any(cell => cell.Length > 0))
-                yield return new SourceRow(file, number, null, $"the row has {cells.Length} cells and the header {names.Length}: the first "
-                    + "line names the columns, and a text that contains the delimiter stands in double quotes");
             else
-                yield return new SourceRow(file, number, JsonSerializer.SerializeToElement(names.Zip(cells)
-                    .Where(c => c.First.Length > 0).ToDictionary(c => c.First, c => c.Second.Length == 0 ? null : c.Second)), null);
+                row = IsComment(record, names) ? row with { Skipped = "a comment" } : Filled(row, record, names);
+            surplus += row.Skipped is null ? 0 : 1;
+            yield return row;
         }
     }
 
-    private static IEnumerable<string[]> Records(string file)
-    {
-        using var text = new StreamReader(file, Strict, detectEncodingFromByteOrderMarks: true);
-        using var table = Checked(file, () => CsvDataReader.Create(text,
-            new CsvDataReaderOptions { HasHeaders = false, Delimiter = DelimiterOf(file), MaxBufferSize = JsonRows.MaxRowBytes }));
-        while (Checked(file, table.Read))
-            yield return Checked<string[]>(file, () => [.. Enumerable.Range(0, table.RowFieldCount).Select(table.GetString)]);
-    }
+    // Prompts begin with # too, so a comment is only what has too few cells to be a row.
+    private bool IsComment(TableRecord record, string[] names) =>
+        record.MayBeComment && record.Cells.Length < names.Length
+        && (record.Cells.Length == 1 && !layouts.IsForAnswers || !layouts.Suffice(names[..record.Cells.Length]));
 
-    private static IEnumerable<string[]> Lines(string file) => TextLines(file).Select(line => line.Split('\t'));
-
-    // Many programs write tabs without any quoting. Such a file is told by quotes that cannot be read, in lines of as many cells each.
-    private static bool IsUnquoted(string file)
+    private SourceRow Filled(SourceRow row, TableRecord record, string[] names)
     {
-        if (DelimiterOf(file) != '\t' || Lines(file).Where(cells => cells is not [""]).DistinctBy(cells => cells.Length).Skip(1).Any())
-            return false;
-        try
+        if (record.Cells.Skip(names.Length).Any(cell => cell.Length > 0))
+            return row with
+            {
+                Problem = $"the row has {record.Cells.Length} cells and the header {names.Length}: the first line "
+                    + "names the columns, and a text that contains the delimiter stands in double quotes",
+            };
+        var texts = new Dictionary<string, string?>();
+        var values = new Dictionary<string, object?>();
+        foreach (var (i, given) in names.Take(layouts.IsForAnswers ? names.Length : record.Cells.Length).Index())
         {
-            // Two stray quotes join whole lines. In a table of one column that may be meant.
-            return Records(file).Count(cells => cells.Length > 1) != Lines(file).Count(cells => cells.Length > 1);
+            var text = record.Cells.ElementAtOrDefault(i) is [_, ..] cell ? cell : null;
+            if (given == "" && !string.IsNullOrWhiteSpace(text) && !layouts.ReadsAsBefore)
+                _unnamed.Add(i);
+            if (given == "" && !_unnamed.Contains(i))
+                continue;
+            var name = given == "" ? MadeUpName(i) : given;
+            var value = record.Values?.ElementAtOrDefault(i);
+            texts[name] = text;
+            values[name] = value is double or bool ? value : text;
+            if (value is DateTime)
+                _dates.Add(name);
         }
-        catch (DataException)
-        {
-            return true;
-        }
+
+        var read = JsonSerializer.SerializeToElement(texts);
+        var original = record.Values is null ? read : JsonSerializer.SerializeToElement(values);
+        return row with { Value = read, Original = original };
     }
 
-    // By the header alone: the texts below it are full of commas.
-    private static char DelimiterOf(string file) => File.ReadLines(file).FirstOrDefault(line => line.Length > 0) is { } header
-        && header.AsSpan().ContainsAny(Delimiters) ? Delimiters.MaxBy(d => header.Count(c => c == d))
-        : RowFiles.Ends(file, ".tsv") ? '\t' : ',';
-
-    private static string[] Header(string file, string[] cells)
+    // As pandas names them.
+    private string MadeUpName(int place)
     {
-        string[] names = [.. cells.Select(cell => cell.Trim())];
-        return names.Where(name => name.Length > 0).CountBy(name => name).FirstOrDefault(n => n.Value > 1).Key is { } twice
+        var name = $"Unnamed: {place}";
+        while (header.Record.Cells.Contains(name))
+            name += ".1";
+        return name;
+    }
+
+    private string[] Checked(string[] names) =>
+        names.Where(name => name != "").CountBy(name => name).FirstOrDefault(name => name.Value > 1).Key is { } twice
             ? throw new DataException($"{file}: two columns are named \"{twice}\": rename one") : names;
-    }
-
-    private static T Checked<T>(string file, Func<T> read)
-    {
-        try
-        {
-            return read();
-        }
-        catch (DecoderFallbackException)
-        {
-            throw new DataException($"{file}: {RowFiles.NotUtf8}");
-        }
-        catch (CsvRecordTooLargeException e)
-        {
-            throw new DataException($"{file}:{e.RowNumber}: {TooLong}; look for a quote that is never closed");
-        }
-        catch (CsvFormatException e)
-        {
-            throw new DataException($"{file}:{e.RowNumber}: not CSV: {e.Message} A quote inside a quoted text is written twice.");
-        }
-    }
 }

@@ -37,14 +37,17 @@ internal static class JudgedAnswers
         return [new RowComparison(prompt, random =>
         {
             List<string> Texts(bool good) => [.. rows.Where(r => IsGood(r, column) == good)
-                .SelectMany(r => answers.Read([r]).Single().Pairs(random).Pairs).Select(p => p.Chosen)];
+                .SelectMany(r => UsualSpelling.Read(answers, [r]).Single().Pairs(random).Pairs).Select(p => p.Chosen)];
             var bad = Texts(false);
             List<PreferenceExample> pairs = [.. Texts(true).Except(bad)
                 .Select(good => new PreferenceExample(prompt, good, bad.Count > 0 ? random.Pick(bad) : "") { IsAnswer = bad.Count == 0 })];
             return new(pairs, pairs.Count > 0 ? null : $"\"{column}\" marks every answer to the prompt as bad");
         })];
     })
-    { Together = answers.Columns[0], GroupOf = row => string.Join('\0', answers.Read([row]).Single().Prompt) };
+    {
+        Together = answers.Columns[0],
+        GroupOf = row => string.Join('\0', UsualSpelling.Read(answers, [row]).Single().Prompt),
+    };
 
     private static RowLayout Paired(RowLayout answers, string column) => new($"{answers.Name} with {column}", answers.Columns, "", row =>
     {

@@ -42,6 +42,8 @@ internal static class KnownLayouts
             "the highest `helpfulness` among a prompt's rows against a random lower one",
             rows => [RowComparison.OfBest(HelpSteer(rows[0]), rows.Select(r => (r.Text("response"), r.Number("helpfulness"))))])
             { Together = "prompt" },
+        DialoguePairs.HelpSteer3,
+        DialoguePairs.Axolotl,
         new("Stack Exchange paired", ["question", "response_j", "response_k"],
             "`response_j` against `response_k`",
             row => RowComparison.Of(User(row, "question"), row.Text("response_j"), row.Text("response_k"))),

@@ -31,7 +31,12 @@ internal static class NamedColumns
     }
 
     private static JsonElement At(JsonElement row, string path) =>
-        Find(row, path) ?? throw (row.Has(path) ? row.NoText(path) : new($"the row has no \"{path}\"; {row.Describe()}"));
+        Find(row, path) ?? InAnyCase(row, path)
+            ?? throw (row.Has(path) ? row.NoText(path) : new($"the row has no \"{path}\"; {row.Describe()}"));
+
+    private static JsonElement? InAnyCase(JsonElement row, string column) => !row.Has(column)
+        && row.Columns().FindAll(name => name.Equals(column, StringComparison.OrdinalIgnoreCase)) is [var only]
+            ? row.Value(only) : null;
 
     // A column's own name may have dots.
     private static JsonElement? Find(JsonElement row, string path)

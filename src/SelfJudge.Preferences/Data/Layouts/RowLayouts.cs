@@ -20,6 +20,8 @@ internal sealed record RowLayouts
 
     private const string Tools = "tools";
 
+    private static readonly StringComparer AnyCase = StringComparer.OrdinalIgnoreCase;
+
     // Read whatever the layout: turns, prompts and answers, and what rows to be scored bring.
     private static readonly string[] Common =
         [.. RowTurns.Keys, .. IdKeys, .. LogProbKeys, "prompt", "chosen", "rejected", "instruction", "answer", "winner", "completions",
@@ -30,6 +32,7 @@ internal sealed record RowLayouts
 
     private readonly IReadOnlyList<RowLayout> _pairs, _answers;
     private readonly RowLayout? _given, _otherwise;
+    private readonly ColumnPaths? _paths;
 
     private RowLayouts(IReadOnlyList<RowLayout> pairs, RowLayout? otherwise)
     {
@@ -38,7 +41,21 @@ internal sealed record RowLayouts
         _otherwise = otherwise;
     }
 
-    private RowLayouts(ColumnPaths columns) => (_pairs, _answers, _given) = ([], [], NamedColumns.Layout(columns));
+    private RowLayouts(ColumnPaths columns)
+    {
+        _pairs = _answers = [];
+        _paths = columns;
+        _given = NamedColumns.Layout(columns);
+    }
+
+    /// <summary>
+    /// Whether rows are read with the faults of version 0.3.0, such as dropping those that begin with #. A run that
+    /// began with those rows has to go on with them.
+    /// </summary>
+    public bool ReadsAsBefore { get; init; }
+
+    /// <summary>Whether each row is to be given back with its answer, even one without a prompt.</summary>
+    public bool IsForAnswers { get; init; }
 
     /// <summary>Whether rows are wanted whole, and not only what their layout reads.</summary>
     public bool KeepsRows { get; init; }
@@ -82,7 +99,7 @@ internal sealed record RowLayouts
     public JsonElement Normalize(JsonElement row, Action<string> note) =>
         !Rules.NormalizesRows ? Recased(row) : RowNormalizer.Normalize(
             _given is null && row.ValueKind == JsonValueKind.Object && !Fits([.. row.EnumerateObject().Select(column => column.Name)])
-                ? LabelExports.Nested(Recased(row)) : row, _given?.Columns ?? [], note, Rules.ReadsToolColumns);
+                ? LabelExports.Nested(Recased(row)) : row, _given?.Columns ?? [], note, this);
 
     /// <summary>The system message that goes before a row's prompt, whatever its layout; empty if there is none.</summary>
     public string SystemOf(JsonElement row) => IsCorrected && _given is null ? PromptColumns.SystemOf(row) : "";
@@ -92,7 +109,11 @@ internal sealed record RowLayouts
     public List<RowComparison> Read(RowLayout layout, IReadOnlyList<JsonElement> rows, Action<string> note)
     {
         var system = SystemOf(rows[0]);
-        List<RowComparison> read = [.. layout.Read(rows).Select(comparison => PromptColumns.Behind(system, comparison))];
+        var read = (ReadsAsBefore ? [.. layout.Read(rows)] : UsualSpelling.Read(layout, rows))
+            .ConvertAll(comparison => PromptColumns.Behind(system, comparison));
+        var mayMissWinner = _paths is null ? layout == _otherwise : WinnerColumns.IsSide(_paths.Chosen);
+        if (mayMissWinner && !IsForAnswers && WinnerColumns.Advice(rows[0].Columns()) is { } advice)
+            note(advice);
         foreach (var column in read.Count == 0 ? [] : PromptColumns.Unread(rows[0], layout, read[0]))
             if (column != Tools || !Rules.ReadsToolColumns)
                 note(Unread(column));
@@ -116,10 +137,36 @@ internal sealed record RowLayouts
         _ => "; if the model is to see it, put its text into the prompt",
     };
 
-    /// <summary>What rows are to have, for messages.</summary>
-    public string Expected => _given is not null ? $"Rows must have {string.Join(", ", _given.Columns.Select(c => $"\"{c}\""))}"
-        : $"The known layouts are {string.Join("; ", _pairs.Concat(_answers).Select(l => l.Name))}. "
-            + (_otherwise is null ? $"Name the columns of any other: {ColumnsOption}" : "Or give each row a \"prompt\"");
+    /// <summary>What rows of these unknown columns are to have, for messages.</summary>
+    public string Expected(IReadOnlyCollection<string> columns)
+    {
+        if (_given is not null)
+            return $"Rows must have {string.Join(", ", _given.Columns.Select(c => $"\"{c}\""))}";
+        var known = $"The known layouts are {string.Join("; ", _pairs.Concat(_answers).Select(l => l.Name))}. ";
+        return TakesPrompts ? known + "Or give each row a \"prompt\"" : WinnerColumns.Advice(columns)
+            ?? known + $"If one column always has the better answer, name the columns: {ColumnsOption}";
+    }
+
+    /// <summary>Whether a table's row of these cells names its columns.</summary>
+    public bool IsHeader(string[] names) => _given is not null
+        ? names.Intersect(_given.Keys.Where(key => !key.All(char.IsDigit)).Concat(_given.Columns), AnyCase).Any()
+        : Suffice(names) || names.Contains("prompt", AnyCase);
+
+    /// <summary>Whether a row needs no more than these columns.</summary>
+    public bool Suffice(string[] names) => _given is not null ? !_given.Columns.Except(names, AnyCase).Any()
+        : Fits(names) || Fits(Array.ConvertAll(names, name => name.ToLowerInvariant()));
+
+    /// <summary>Whether a column of this name, with nothing beside it, is read as prompts.</summary>
+    public bool NamesPrompts(string column) => _paths is null ? TakesPrompts && AnyCase.Equals(column, "prompt")
+        : _paths.NamesOnlyPrompts && AnyCase.Equals(column, _paths.Prompt);
+
+    /// <summary>Whether a row has a column for its prompt, and nothing in it.</summary>
+    public bool HasEmptyPrompt(JsonElement row)
+    {
+        string?[] names = _paths is null ? ["prompt", "instruction", "messages", "conversations"] : [_paths.Prompt];
+        var values = row.Columns().Where(name => names.Contains(name, AnyCase)).Select(name => row.Value(name)).ToList();
+        return values.Count > 0 && values.TrueForAll(value => value?.GetRawText() is null or "[]");
+    }
 
     /// <summary>The layout of a row.</summary>
     /// <exception cref="KeyNotFoundException">It is of none, or could be of two; the message says what is known.</exception>
@@ -131,7 +178,7 @@ internal sealed record RowLayouts
             : [.. row.EnumerateObject().Where(p => p.Value.ValueKind != JsonValueKind.Null).Select(p => p.Name)];
         // TRL's columns say all that there is to say, whatever stands beside them.
         return KnownLayouts.Trl.Columns.All(columns.Contains) ? KnownLayouts.Trl
-            : Find(_pairs, columns) ?? (TakesPrompts && KnownLayouts.OpenDialogue(row) is not null ? _otherwise : null)
+            : PairOf(row, columns) ?? (TakesPrompts && KnownLayouts.OpenDialogue(row) is not null ? _otherwise : null)
                 ?? Judged(Find(_answers, columns), row) ?? _otherwise ?? throw NoLayout(row, columns);
     }
 
@@ -139,8 +186,10 @@ internal sealed record RowLayouts
     public IReadOnlySet<string> KeysOf(IReadOnlyCollection<string> columns)
     {
         if (_given is not null)
-            return RowTurns.Keys.Concat(_given.Columns).Concat(_given.Keys).ToHashSet(StringComparer.Ordinal);
+            return RowTurns.Keys.Concat(_given.Columns).Concat(_given.Keys).ToHashSet(AnyCase);
         var keys = KeysFor(columns);
+        if (!ReadsAsBefore && _pairs.Where(l => l.Columns.All(columns.Contains)).SequenceEqual([HhDialogue.Layout]))
+            keys.UnionWith(DialoguePairs.Columns);
         // Columns in capitals are read only if they are of no layout as they stand.
         if (!Fits(columns))
         {
@@ -198,7 +247,14 @@ internal sealed record RowLayouts
             return row.NoText(meant.Columns.First(column => !columns.Contains(column)));
         if (columns.Contains("chosen") || columns.Contains("rejected"))
             return row.NoText(columns.Contains("chosen") ? "rejected" : "chosen");
-        return new KeyNotFoundException($"the row has no known layout: {row.Describe()}. {Expected}");
+        return new KeyNotFoundException($"the row has no known layout: {row.Describe()}. {Expected(columns)}");
+    }
+
+    // Names alone do not tell two whole dialogues from two answers beside a dialogue.
+    private RowLayout? PairOf(JsonElement row, HashSet<string> columns)
+    {
+        var found = Find(_pairs.Where(layout => layout != DialoguePairs.Axolotl), columns);
+        return found == HhDialogue.Layout && !ReadsAsBefore ? DialoguePairs.Of(row) ?? found : found;
     }
 
     // Who wants prompts alone wants one for each row.
@@ -206,13 +262,14 @@ internal sealed record RowLayouts
         answers is null || _otherwise is not null || !Rules.NormalizesRows ? answers : JudgedAnswers.Of(answers, row);
 
     // Of two whose columns a row has, the one with more: it asks for all that the other does.
-    private RowLayout? Find(IReadOnlyList<RowLayout> layouts, HashSet<string> columns)
+    private RowLayout? Find(IEnumerable<RowLayout> layouts, HashSet<string> columns)
     {
         var fitting = layouts.Where(l => l.Columns.All(columns.Contains)).ToList();
         fitting = [.. fitting.Where(l => !fitting.Any(o => o.Columns.Count > l.Columns.Count && l.Columns.All(o.Columns.Contains)))];
         return fitting.Count < 2 ? fitting.FirstOrDefault()
             : throw new KeyNotFoundException(
                 $"the row could be of {string.Join(" or of ", fitting.Select(l => $"{l.Name} ({string.Join(", ", l.Columns)})"))}: "
-                + (_otherwise is null ? $"name the columns to read, {ColumnsOption}" : "remove the columns of one of them"));
+                + (_otherwise is null && WinnerColumns.Advice(columns) is null
+                    ? $"name the columns to read, {ColumnsOption}" : "remove the columns of one of them"));
     }
 }

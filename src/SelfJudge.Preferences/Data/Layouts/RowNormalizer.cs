@@ -25,14 +25,16 @@ internal static class RowNormalizer
     /// <param name="named">Further columns that hold prompts or responses.</param>
     /// <param name="note">Hears what is changed, and each key of a turn that is not read.</param>
     /// <exception cref="KeyNotFoundException">A column holds turns that cannot be read.</exception>
-    public static JsonElement Normalize(JsonElement row, IEnumerable<string> named, Action<string> note, bool readsTools = false)
+    public static JsonElement Normalize(JsonElement row, IEnumerable<string> named, Action<string> note, RowLayouts layouts)
     {
+        var readsTools = layouts.Rules.ReadsToolColumns;
         if (row.ValueKind != JsonValueKind.Object)
             return row;
         var (columns, isChanged) = (JsonObject.Create(row)!, false);
         foreach (var key in Dialogues.Union(named))
         {
-            if (row.Value(key) is { ValueKind: JsonValueKind.String } text && WrittenTurns.Parse(text.GetString()!, key) is { } written)
+            if (row.Value(key) is { ValueKind: JsonValueKind.String } text
+                && WrittenTurns.Parse(text.GetString()!, key, inLowerCase: layouts.ReadsAsBefore) is { } written)
             {
                 (columns[key], isChanged) = (written, true);
                 note($"\"{key}\" holds turns written as text, which are read as turns");

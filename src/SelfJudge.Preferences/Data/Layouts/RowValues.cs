@@ -11,6 +11,9 @@ internal static class RowValues
         row.ValueKind == JsonValueKind.Object && row.TryGetProperty(key, out var value) && value.ValueKind != JsonValueKind.Null ? value
             : null;
 
+    public static List<string> Columns(this JsonElement row) =>
+        row.ValueKind == JsonValueKind.Object ? [.. row.EnumerateObject().Select(column => column.Name)] : [];
+
     public static string Text(this JsonElement row, string key) =>
         row.Value(key) is { ValueKind: JsonValueKind.String } value ? value.GetString()! : throw row.NoText(key);
 

@@ -8,10 +8,12 @@ namespace SelfJudge.Preferences.Data;
 internal static partial class WrittenTurns
 {
     /// <summary>The turns that a text holds; null where it is an ordinary text.</summary>
+    /// <param name="inLowerCase">Whether roles with capitals make it an ordinary text.</param>
     /// <exception cref="KeyNotFoundException">It looks like turns, and cannot be read.</exception>
-    public static JsonArray? Parse(string text, string column)
+    public static JsonArray? Parse(string text, string column, bool inLowerCase = false)
     {
-        if (!Bracketed().IsMatch(text) || !RoleKey().IsMatch(text) || !ContentKey().IsMatch(text))
+        if (!Bracketed().IsMatch(text) || !RoleKey().IsMatch(inLowerCase ? text : text.ToLowerInvariant())
+            || !ContentKey().IsMatch(text))
             return null;
         var parsed = Json(() => text) ?? Json(() => PythonToken().Replace(text, AsJson))
             ?? throw new KeyNotFoundException($"\"{column}\" holds turns written as text, which cannot be read: store them as a list");

@@ -1,0 +1,37 @@
+namespace SelfJudge.Preferences.Data;
+
+/// <summary>The cells of one row of a table, before it is known whether it is a title, a header or data.</summary>
+internal sealed record TableRecord(string[] Cells)
+{
+    /// <summary>A workbook's cells with their types; null in a text file.</summary>
+    public object?[]? Values { get; init; }
+
+    /// <summary>Whether it was passed over as a comment. It then has no cells.</summary>
+    public bool IsComment { get; init; }
+
+    /// <summary>Whether it begins with a # that is not in quotes.</summary>
+    public bool MayBeComment { get; init; }
+
+    /// <summary>Whether a blank follows each of its delimiters.</summary>
+    public bool IsSpaced { get; init; }
+
+    /// <summary>What is wrong with its quotes.</summary>
+    public string? Problem { get; init; }
+
+    public int Filled => Cells.Count(cell => !string.IsNullOrWhiteSpace(cell));
+
+    /// <summary>Its cells as the names of columns.</summary>
+    public string[] Names() => Array.ConvertAll(Cells, cell => cell.Trim());
+}
+
+/// <summary>What has to be known beside a table's rows to write it as it was.</summary>
+internal sealed record TableShape
+{
+    public char Separator { get; init; } = ',';
+
+    /// <summary>The columns whose names are made up, because the header leaves them blank.</summary>
+    public IReadOnlyList<string> Unnamed { get; init; } = [];
+
+    /// <summary>The columns with dates, which rows hold as texts in ISO 8601.</summary>
+    public IReadOnlyList<string> Dates { get; init; } = [];
+}
