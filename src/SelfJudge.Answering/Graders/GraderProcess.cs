@@ -21,6 +21,7 @@ internal sealed class GraderProcess : IDisposable
     private volatile string _errors = "";
     private List<string> _unasked = [];
     private long _answers;
+    private volatile string? _passedOver;
 
     /// <exception cref="GraderException">The program cannot be started.</exception>
     public GraderProcess(ProcessStartInfo start, Action<string> printed, TimeProvider time)
@@ -46,21 +47,24 @@ internal sealed class GraderProcess : IDisposable
     /// <summary>Whether it printed more scores than it was asked for, so that some may have gone to the wrong prompts.</summary>
     public bool IsOutOfStep => _answers > 1 && _unasked.Exists(GraderProtocol.AreScores);
 
+    /// <param name="id">What the answer has to repeat; null if answers are matched by their order.</param>
     /// <exception cref="GraderException">The program ended, took too long, or spoke without being asked.</exception>
-    public async Task<string> Ask(string line, TimeSpan limit)
+    public async Task<string> Ask(string line, string? id, TimeSpan limit)
     {
         // Its answers would otherwise belong to the wrong prompts from now on.
-        if (_lines.Reader.TryRead(out var late))
+        if (_lines.Reader.TryRead(out var late) && id is null)
             _unasked.AddRange(late);
         if (_unasked is [var unasked, ..])
             throw new GraderException($"printed {GraderProtocol.Quote(unasked)} without being asked: print notes to the error stream");
         try
         {
-            return await Exchange(line).WaitAsync(limit, _time);
+            return await (id is null ? Exchange(line) : Exchange(line, id)).WaitAsync(limit, _time);
         }
         catch (TimeoutException)
         {
-            throw new GraderException($"gave no answer within {limit.TotalSeconds:0.#} s: flush each line, or raise its timeout");
+            throw new GraderException($"gave no answer within {limit.TotalSeconds:0.#} s: flush each line, "
+                + (_passedOver is null ? "" : $"put the request's id beside the scores in {GraderProtocol.Quote(_passedOver)}, ")
+                + "or raise its timeout");
         }
         catch (Exception e) when (e is IOException or ChannelClosedException)
         {
@@ -105,6 +109,19 @@ internal sealed class GraderProcess : IDisposable
         _answers++;
         _unasked = lines[1..];
         return lines[0];
+    }
+
+    private async Task<string> Exchange(string line, string id)
+    {
+        _passedOver = null;
+        await _process.StandardInput.WriteAsync(line + "\n");
+        while (true)
+        {
+            var lines = await _lines.Reader.ReadAsync();
+            if (lines.Find(answer => GraderProtocol.IdOf(answer) == id) is { } own)
+                return own;
+            _passedOver = lines[^1];
+        }
     }
 
     // Not by ReadLineAsync, which would keep an endless line in memory.

@@ -1,12 +1,13 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
 using SelfJudge.Preferences.Judging;
 using SelfJudge.Runs.Graders;
 
 namespace SelfJudge.Answering.Graders;
 
 /// <summary>The JSON that programs and addresses are asked and answer in.</summary>
-internal static class GraderProtocol
+internal static partial class GraderProtocol
 {
     /// <summary>The most characters of an answer.</summary>
     public const int LongestAnswer = 1 << 20;
@@ -50,7 +51,14 @@ internal static class GraderProtocol
 
     public static bool AreScores(string answer) => Parsed(answer) is not null;
 
+    /// <summary>The id that an answer repeats; null if it has none.</summary>
+    public static string? IdOf(string answer) => Id().Match(answer) is { Success: true } id ? id.Groups[1].Value : null;
+
     public static string Quote(string text) => $"'{(text.Length > Quoted ? text[..Quoted] + "…" : text).Trim()}'";
+
+    // Not by parsing: an answer with NaN is no JSON, and is still to be reported as that request's answer.
+    [GeneratedRegex("""\A(?=\s*\{.*"scores").*?"id"\s*:\s*"?([0-9]+)""")]
+    private static partial Regex Id();
 
     private static List<double?>? Parsed(string answer)
     {

@@ -18,7 +18,7 @@ internal static class PythonGrader
         {
             WorkingDirectory = grader.Directory,
         };
-        return new ProgramGrader(start, candidates => Request(candidates, grader.Format), grader, time);
+        return new ProgramGrader(start, candidates => Request(candidates, grader.Format), grader with { EchoId = true }, time);
     }
 
     private static JsonObject Request(Candidates candidates, TrlFormat? format)

@@ -1,5 +1,8 @@
 """Serves a reward function in TRL's style as a grader program. The arguments are its file and its name."""
 import asyncio
+import contextlib
+import dis
+import functools
 import importlib.util
 import inspect
 import json
@@ -50,18 +53,78 @@ def arguments_of(request):
     return arguments
 
 
-def accepted(function, arguments):
-    """What the function takes. A decorator gets what it names itself, and may hand the rest on."""
+def only(names, arguments):
+    return {name: value for name, value in arguments.items() if names is None or name in names}
+
+
+def cells_of(function):
+    """The variables that it has from the functions around it, with their values."""
+    for cell in getattr(function, "__closure__", None) or ():
+        with contextlib.suppress(ValueError):
+            yield cell, cell.cell_contents
+
+
+def texts_in(value, depth=4):
+    if isinstance(value, str):
+        return {value}
+    inside = value.co_consts if inspect.iscode(value) else value
+    if depth == 0 or not isinstance(inside, (tuple, list, set, frozenset, dict)):
+        return set()
+    return set().union(*(texts_in(part, depth - 1) for part in inside))
+
+
+def mentioned(decorator):
+    """The keys that a decorator may look up in its **kwargs: the texts in its code and its variables."""
+    function = decorator if inspect.isroutine(decorator) else decorator.__call__
+    code = getattr(function, "__code__", None)
+    constants = [function.__globals__.get(name) for name in code.co_names] if code else []
+    return texts_in([code, *constants, *vars(decorator).values(), *(value for _, value in cells_of(function))])
+
+
+def ignores_rest(decorator):
+    """Whether it takes **kwargs and never uses them, so that they reach nothing below it."""
+    if not inspect.isfunction(decorator):
+        return False
+    rest = inspect.getargs(decorator.__code__).varkw
+    return rest is not None and not any(rest in texts_in(step.argval) for step in dis.get_instructions(decorator))
+
+
+def shield(decorator, function, names):
+    """Lets a decorator hand on all that it gets, although the function takes only some of it."""
+    @functools.wraps(function)
+    def lenient(*given, **arguments):
+        return function(*given, **only(names, arguments))
+
+    @functools.wraps(function)
+    async def awaited(*given, **arguments):
+        return await lenient(*given, **arguments)
+
+    shielded = awaited if inspect.iscoroutinefunction(function) else lenient
+    for cell, value in cells_of(decorator):
+        if value is function:
+            cell.cell_contents = shielded
+    for name, value in list(vars(decorator).items()):
+        if value is function and name != "__wrapped__":
+            setattr(decorator, name, shielded)
+
+
+def accepted(function, offered):
+    """The names that the function takes; None for all. Unlike in TRL, it need not have **kwargs."""
     layers = [function]
     while hasattr(layers[-1], "__wrapped__"):
         layers.append(layers[-1].__wrapped__)
     names = set()
-    for layer in layers:
-        parameters = inspect.signature(layer, follow_wrapped=not inspect.isfunction(layer)).parameters
+    for depth, layer in enumerate(layers):
+        is_object = layer is not layers[-1] and not inspect.isroutine(layer)
+        parameters = inspect.signature(layer.__call__ if is_object else layer, follow_wrapped=False).parameters
         names.update(parameters)
         if all(parameter.kind is not parameter.VAR_KEYWORD for parameter in parameters.values()):
-            return {name: value for name, value in arguments.items() if name in names}
-    return arguments
+            if depth and inspect.isfunction(layer) and names.intersection(offered).difference(parameters):
+                shield(layers[depth - 1], layer, parameters)
+            return names
+        if layer is layers[-1] or ignores_rest(layer):
+            return None
+        names.update(mentioned(layer))
 
 
 def main():
@@ -72,13 +135,16 @@ def main():
     os.dup2(2, 1)
     sys.dont_write_bytecode = True  # cached code can outlive an edit within the same second
     function = load(*sys.argv[1:3])
+    names_for = functools.lru_cache()(functools.partial(accepted, function))
     loop = asyncio.new_event_loop()
     for line in requests:
-        scores = function(**accepted(function, arguments_of(json.loads(line))))
+        request = json.loads(line)
+        arguments = arguments_of(request)
+        scores = function(**only(names_for(frozenset(arguments)), arguments))
         if inspect.isawaitable(scores):
             scores = loop.run_until_complete(scores)
         scores = [None if score is None or math.isnan(float(score)) else float(score) for score in scores]
-        print(json.dumps({"scores": scores}), file=answers, flush=True)
+        print(json.dumps({"id": request["id"], "scores": scores}), file=answers, flush=True)
 
 
 main()

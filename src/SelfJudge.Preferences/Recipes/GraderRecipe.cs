@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using System.Text.RegularExpressions;
 using SelfJudge.Preferences.Settings;
 
@@ -24,6 +25,10 @@ public sealed partial record GraderRecipe
 
     [Setting("A command line. The program keeps running, and answers each line of JSON with a line of scores.")]
     public string? Program { get; init; }
+
+    [Setting("Whether each request to the program has an id, which its answer repeats. Other lines are then passed over.")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public bool? EchoId { get; init; }
 
     [Setting("A reward function as TRL has them, written as FILE.py:NAME.")]
     public string? Python { get; init; }
@@ -78,6 +83,7 @@ public sealed partial record GraderRecipe
         yield return (new object?[] { Program, Python, Address, Check }.Count(kind => kind is not null) > 1,
             "give only one of program, python, address and check");
         yield return (Python is not null && !FunctionForm().IsMatch(Python), "write python as FILE.py:NAME");
+        yield return (EchoId is not null && Program is null, "echo_id goes with program");
         yield return (Format is not null && Python is null, "format goes with python");
         yield return ((KeyEnv ?? Model) is not null && Address is null, "model and key_env go with an address");
         yield return (Model is null != (Checklist.Count + Rubric.Count == 0), "a model and a checklist or rubric go together");

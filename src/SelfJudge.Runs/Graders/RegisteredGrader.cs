@@ -27,7 +27,8 @@ internal sealed class RegisteredGrader(string name, IGrader grader, GraderRecipe
         }
         catch (Exception e) when (!cancellation.IsCancellationRequested)
         {
-            throw new GraderException($"grader {name} {(e is GraderException ? e.Message : $"failed: {e.Message}")}");
+            var what = e is GraderException ? e.Message : $"failed: {e.Message}";
+            throw new GraderException(FailedRow.Named($"grader {name} {what}", candidates));
         }
     }
 

@@ -93,6 +93,9 @@ public sealed class ProgramGraderTests : IDisposable
     [Theory]
     [InlineData("texts", """{"prompt": "Grüß mich.", "bonus": 10}""", 22, 24)]
     [InlineData("messages", """{"prompt": [{"role": "user", "content": "Grüß mich."}], "bonus": 10}""", 22, 24)]
+    [InlineData("stacked", """{"bonus": 10}""", 12, 14)]
+    [InlineData("handed_on", """{"bonus": 10}""", 12, 14)]
+    [InlineData("by_object", """{"bonus": 10}""", 12, 14)]
     [InlineData("awaited", null, 1, null)]
     [InlineData("by_ids", null, 1, 3)]
     public async Task A_function_for_trl_runs_unchanged(string function, string? row, int first, int? second)
@@ -109,6 +112,28 @@ public sealed class ProgramGraderTests : IDisposable
     {
         using var grader = Function(function);
         Assert.Contains(problem, await grader.Failure());
+    }
+
+    [Fact]
+    public async Task With_ids_no_surplus_line_shifts_the_scores()
+    {
+        const string Script = """
+            while read -r line; do
+              echo "$last"; echo '{"scores": [-1]}'; echo thinking
+              last=$(printf '%s' "$line" | sed 's/.*"completions":."\([0-9]*\)".*"id":\([0-9]*\).*/{"scores": [\1], "id": \2}/')
+              echo "$last"
+            done
+            """;
+        using var grader = Asking.Open(new GraderRecipe { Program = Script, EchoId = true });
+        for (var i = 50; i < 60; i++)
+            Assert.Equal([i], await grader.Ask(null, $"{i}"));
+    }
+
+    [Fact]
+    public async Task A_failure_names_its_row()
+    {
+        using var grader = Function("texts");
+        Assert.EndsWith("it was grading the row with the prompt 'Grüß mich.'", await grader.Failure("""{"bonus": "soon"}"""));
     }
 
     private RegisteredGrader Program(string script, double timeout = 120) =>
@@ -141,6 +166,19 @@ public sealed class ProgramGraderTests : IDisposable
             def answers(completion_answers):
                 return map(len, completion_answers)
             decorated = functools.wraps(answers)(lambda **given: answers(**given))
+            def plus(column):
+                return lambda inner: functools.wraps(inner)(
+                    lambda **given: [a + b for a, b in zip(inner(**given), given.get(column, [0, 0]))])
+            def sizes(strings):
+                return map(len, strings)
+            stacked = plus("bonus")(functools.wraps(sizes)(lambda completions, **rest: sizes(completions)))
+            handed_on = plus("bonus")(answers)
+            class Plus:
+                def __init__(self, inner):
+                    functools.update_wrapper(self, inner).inner = inner
+                def __call__(self, **given):
+                    return [a + b for a, b in zip(self.inner(**given), given["bonus"])]
+            by_object = Plus(answers)
             def not_a_number(completions, **kwargs):
                 return [float("nan")] * len(completions)
             """);
