@@ -137,6 +137,6 @@ internal sealed partial class HubCache(HubSettings settings, Action<string> say)
     [GeneratedRegex(@"^(?!consolidated)[^/]+?(-of-(?<of>[0-9]{1,6}))?\.safetensors$")]
     private static partial Regex Weights();
 
-    [GeneratedRegex(@"^(?!seal\.json)([^/]+\.(json|jinja|model)|merges\.txt|README\.md)$")]
+    [GeneratedRegex(@"^(?!seal\.json)([^/]+\.(json|jinja|model)|additional_chat_templates/tool_use\.jinja|merges\.txt|README\.md)$")]
     private static partial Regex Description();
 }

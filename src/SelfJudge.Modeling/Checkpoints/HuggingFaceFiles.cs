@@ -40,8 +40,12 @@ internal static class HuggingFaceFiles
     public static void SetChatTemplate(string folder, string? template)
     {
         // This file counts, whatever template another one has.
-        if (template is not null && TokenizerSettings.Read(folder).ChatTemplate?.Source != template)
-            File.WriteAllText(Path.Combine(folder, "chat_template.jinja"), template);
+        if (template is null || TokenizerSettings.Read(folder).ChatTemplate?.Source == template)
+            return;
+        File.WriteAllText(Path.Combine(folder, "chat_template.jinja"), template);
+        // The template for tools belongs to the one that is replaced.
+        if (new FileInfo(Path.Combine(folder, TokenizerSettings.ToolTemplateFile)) is { Exists: true } forTools)
+            forTools.Delete();
     }
 
     /// <summary>Writes a model card. It is for people to write on, so no seal covers it.</summary>

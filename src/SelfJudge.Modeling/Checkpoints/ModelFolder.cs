@@ -158,6 +158,9 @@ public static class ModelFolder
         {
             var template = named != DialogueTemplate.Auto ? DialogueTemplate.ByName(named)
                 : settings.ChatTemplate is { } own ? new JinjaTemplate($"{Path.Combine(folder, own.File)}, chat_template", own.Source)
+                {
+                    ToolSource = settings.ToolTemplate,
+                }
                 : tokenizer is WordLevelTokenizer ? DialogueTemplate.World : DialogueTemplate.Paper;
             return Embedded(folder, tokenizer, template is JinjaTemplate jinja ? Bound(jinja, settings, tokenizer, now) : template);
         }

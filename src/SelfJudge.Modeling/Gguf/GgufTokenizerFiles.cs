@@ -44,9 +44,12 @@ internal static class GgufTokenizerFiles
             eos_token = Named("eos"),
             pad_token = Named("padding"),
             add_bos_token = addsBos,
-            chat_template = keys.Text("tokenizer.chat_template"),
+            chat_template = Templates(keys.Text("tokenizer.chat_template"), keys.Text("tokenizer.chat_template.tool_use")),
         }));
     }
+
+    private static object? Templates(string? usual, string? forTools) => usual is null || forTools is null ? usual
+        : new[] { new { name = "default", template = usual }, new { name = "tool_use", template = forTools } };
 
     private static JsonObject OfBytes(JsonObject keys, SentencePiece[] pieces)
     {

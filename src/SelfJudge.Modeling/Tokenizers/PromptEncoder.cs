@@ -88,7 +88,7 @@ public sealed class PromptEncoder
         foreach (var turns in dialogues.DistinctBy(d => string.Join(", ", d.Select(t => (t.Role, ToolTurns.Concerns(t))))))
             try
             {
-                if (turns.Any(ToolTurns.Concerns) && (Dialogue as JinjaTemplate)?.ToJinja(_names, null).Contains("tool_calls") != true)
+                if (turns.Any(ToolTurns.Concerns) && Dialogue is not JinjaTemplate { WritesCalls: true })
                     throw new InvalidDataException($"They use tools, and {Dialogue.Name} cannot write calls: take another model");
                 _ = EncodePrompt([.. turns.Select(t => t with { Content = "Hi" })]);
             }

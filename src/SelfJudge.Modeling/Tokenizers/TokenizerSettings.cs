@@ -10,6 +10,9 @@ namespace SelfJudge.Modeling.Tokenizers;
 /// </summary>
 internal sealed record TokenizerSettings
 {
+    /// <summary>The name of the template for dialogues with tools, and the file in which transformers saves it.</summary>
+    public const string ToolUse = "tool_use", ToolTemplateFile = $"additional_chat_templates/{ToolUse}.jinja";
+
     private const long MaxTemplateBytes = 4 << 20;
 
     private static readonly JsonDocumentOptions Strict = new() { AllowDuplicateProperties = false };
@@ -20,6 +23,9 @@ internal sealed record TokenizerSettings
 
     /// <summary>Where they lie.</summary>
     public required string Folder { get; init; }
+
+    /// <summary>The source of the template named <see cref="ToolUse"/>; null if there is none.</summary>
+    public string? ToolTemplate { get; private init; }
 
     /// <summary>Spellings, where one of the two tokenizer files names them.</summary>
     public string? Bos { get; private init; }
@@ -72,6 +78,7 @@ internal sealed record TokenizerSettings
             AddEos = Flag(json, "add_eos_token"),
             IsLegacy = Flag(json, "legacy") ?? true,
             ChatTemplate = ChatTemplateOf(json) is { } template ? (template, "tokenizer_config.json") : null,
+            ToolTemplate = NamedTemplate(json, ToolUse),
             Named = NamedOf(json),
             Added = AddedOf(json),
         });
@@ -105,10 +112,18 @@ internal sealed record TokenizerSettings
         if (settings.ChatTemplate is null)
             settings = With(settings, "chat_template.json", (s, json) =>
                 s with { ChatTemplate = ChatTemplateOf(json) is { } template ? (template, "chat_template.json") : null });
-        var jinja = Path.Combine(folder, "chat_template.jinja");
-        if (File.Exists(jinja) && new FileInfo(jinja).Length is > MaxTemplateBytes and var length)
-            throw new InvalidDataException($"{jinja} has {length:N0} bytes: no template is that large");
-        return File.Exists(jinja) ? settings with { ChatTemplate = (JinjaTemplate.ReadSource(jinja), "chat_template.jinja") } : settings;
+        // As in transformers, files take the place of all templates in the configuration.
+        if (ReadTemplate(Path.Combine(folder, "chat_template.jinja")) is { } source)
+            settings = settings with { ChatTemplate = (source, "chat_template.jinja"), ToolTemplate = null };
+        return settings with { ToolTemplate = ReadTemplate(Path.Combine(folder, ToolTemplateFile)) ?? settings.ToolTemplate };
+    }
+
+    public static void CopyToolTemplate(string from, string to)
+    {
+        if (!File.Exists(Path.Combine(from, ToolTemplateFile)))
+            return;
+        Directory.CreateDirectory(Path.GetDirectoryName(Path.Combine(to, ToolTemplateFile))!);
+        File.Copy(Path.Combine(from, ToolTemplateFile), Path.Combine(to, ToolTemplateFile), overwrite: true);
     }
 
     /// <summary>
@@ -152,6 +167,7 @@ internal sealed record TokenizerSettings
         foreach (var file in Files.Select(f => (From: Path.Combine(Folder, f), To: Path.Combine(folder, f)))
             .Where(f => File.Exists(f.From)))
             File.Copy(file.From, file.To, overwrite: true);
+        CopyToolTemplate(Folder, folder);
     }
 
     private static TokenizerSettings With(TokenizerSettings settings, string file,
@@ -207,12 +223,21 @@ internal sealed record TokenizerSettings
         json.TryGetProperty("vocab_size", out var size) && size.ValueKind == JsonValueKind.Number && size.TryGetInt32(out var count)
             ? count : null;
 
-    private static string? ChatTemplateOf(JsonElement json) =>
+    private static string? ReadTemplate(string file) => new FileInfo(file) switch
+    {
+        { Exists: false } => null,
+        { Length: > MaxTemplateBytes and var length } =>
+            throw new InvalidDataException($"{file} has {length:N0} bytes: no template is that large"),
+        _ => JinjaTemplate.ReadSource(file),
+    };
+
+    private static string? ChatTemplateOf(JsonElement json) => NamedTemplate(json, "default");
+
+    private static string? NamedTemplate(JsonElement json, string name) =>
         !json.TryGetProperty("chat_template", out var template) ? null : template.ValueKind switch
         {
-            JsonValueKind.String => template.GetString(),
-            // Several by name: the one called default.
-            JsonValueKind.Array => template.EnumerateArray().Where(t => t.GetProperty("name").GetString() == "default")
+            JsonValueKind.String when name != ToolUse => template.GetString(),
+            JsonValueKind.Array => template.EnumerateArray().Where(t => t.GetProperty("name").GetString() == name)
                 .Select(t => t.GetProperty("template").GetString()).FirstOrDefault(),
             _ => null,
         };

@@ -38,6 +38,14 @@ public sealed partial class JinjaTemplate(string name, string source) : IDialogu
     /// <summary>Whether answers are learned by <see cref="RenderTaught"/>, as they are from revision 4 on.</summary>
     internal bool TeachesAsAsked { get; private init; }
 
+    /// <summary>The model's template named <c>tool_use</c>, which renders the dialogues that offer tools.</summary>
+    internal string? ToolSource { get; init; }
+
+    internal bool WritesCalls => (source + ToolSource).Contains("tool_calls", StringComparison.Ordinal);
+
+    // Parsed late, so that a fault in it does not keep the model from other dialogues.
+    private ChatTemplate ForTools => field ??= ToolSource is null ? _template : ChatTemplate.Parse(ToolSource);
+
     private ThoughtMarks? Thoughts => ThoughtMarks.Of(this);
 
     /// <summary>Any template with its thinking switched, for a revision of the training rules.</summary>
@@ -50,6 +58,7 @@ public sealed partial class JinjaTemplate(string name, string source) : IDialogu
         {
             Variables = own.Variables,
             Now = own.Now,
+            ToolSource = own.ToolSource,
             Thinking = thinking,
             TeachesAsAsked = new RevisionRules(revision ?? Revisions.Latest).TeachesAsAsked,
         };
@@ -89,7 +98,7 @@ public sealed partial class JinjaTemplate(string name, string source) : IDialogu
 
     /// <summary>A copy of the template with a model's variables and the given time.</summary>
     public JinjaTemplate For(IReadOnlyDictionary<string, string> variables, DateTimeOffset now) =>
-        new(name, source) { Variables = variables, Now = now };
+        new(name, source) { Variables = variables, Now = now, ToolSource = ToolSource };
 
     public IReadOnlyList<TemplatePart> Render(IReadOnlyList<Turn> turns, TokenNames tokens)
     {
@@ -171,7 +180,7 @@ public sealed partial class JinjaTemplate(string name, string source) : IDialogu
         if (turns.FirstOrDefault(turn => turn.VariablesJson is not null)?.VariablesJson is { } json)
             foreach (var variable in JsonElement.Parse(json).EnumerateObject())
                 variables[variable.Name] = ValueOf(variable.Value);
-        var text = Named(name, () => _template.Render(variables, Now));
+        var text = Named(name, () => (variables["tools"] is null ? _template : ForTools).Render(variables, Now));
         return variables.GetValueOrDefault(Switch) is false && turns is not [.., { Role: Role.Assistant }] && Thoughts is { } marks
             ? WithoutThinking(text, marks) : text;
     }

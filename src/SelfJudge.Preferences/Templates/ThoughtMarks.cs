@@ -12,7 +12,10 @@ public sealed record ThoughtMarks(string Opening, string Closing, string Label =
     /// <summary>The markers that a chat template uses; null for a model that does not think aloud.</summary>
     public static ThoughtMarks? Of(IDialogueTemplate? template) =>
         (template as JinjaTemplate)?.ToJinja(TokenNames.None, null) is { } source
-            ? Array.Find(Known, marks => source.Contains(marks.Closing, StringComparison.Ordinal)) : null;
+            ? Array.Find(Known, marks => source.Contains(marks.Closing, StringComparison.Ordinal))
+                // A template that opens the thoughts leaves it to the model to close them.
+                ?? Array.Find(Known, marks => source.Contains(marks.Opening, StringComparison.Ordinal))
+            : null;
 
     /// <summary>Whether the template ends a dialogue's prompt with the opening marker, so the reply starts inside its thoughts.</summary>
     /// <exception cref="InvalidDataException">The template refuses the dialogue.</exception>
