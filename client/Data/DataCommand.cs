@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Globalization;
 using System.Text.Json;
 using SelfJudge.Answering;
+using SelfJudge.Answering.Answers;
 using SelfJudge.Answering.Models;
 using SelfJudge.Client.Recipes;
 using SelfJudge.Client.SharedOptions;
@@ -13,6 +14,7 @@ using SelfJudge.Preferences.Data;
 using SelfJudge.Preferences.Learning;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Preferences.Serialization;
+using SelfJudge.Preferences.Settings;
 using SelfJudge.Preferences.Templates;
 
 namespace SelfJudge.Client.Data;
@@ -26,7 +28,7 @@ internal static class DataCommand
     {
         var data = new Option<string[]>("--data")
         {
-            Description = "Files or folders of preference pairs, or of prompts for --grader.",
+            Description = "Files or folders of preference pairs or prompts. - reads standard input.",
             Required = true,
             AllowMultipleArgumentsPerToken = true
         };
@@ -53,7 +55,9 @@ internal static class DataCommand
         inspect.SetAction(async (parse, cancellation) =>
         {
             var paths = Array.ConvertAll(parse.GetValue(data)!, LocalPaths.OfData);
-            if (!trial.IsAskedFor(parse) && parse.GetValue(columns)?.NamesOnlyPrompts != true)
+            using var single = paths is [var only] ? await PromptFile.Open(only, parse.GetValue(columns), cancellation) : null;
+            paths = single is null ? paths : [single.Location];
+            if (!trial.IsAskedFor(parse) && !(parse.GetValue(columns)?.NamesOnlyPrompts ?? paths.All(HoldsPrompts)))
                 Inspect(parse, paths);
             else
                 await trial.Run(parse, paths, parse.GetValue(columns), parse.GetValue(seed), parse.GetValue(json),
@@ -127,6 +131,9 @@ internal static class DataCommand
                     + $"unless data.max_malformed allows it"));
         }
     }
+
+    private static bool HoldsPrompts(string path) =>
+        PreferenceFiles.HoldsOnlyPrompts(path, Revisions.Latest, responses: ["chosen", "rejected"]);
 
     private static void Print(DataReport report, int pairs, List<PreferenceExample> examples, ExampleLengths? lengths, JudgeLengths? judged,
         PromptEncoder? encoder, IDialogueTemplate dialogue, JudgeTemplate judging)

@@ -135,7 +135,7 @@ internal sealed class BatchCommands(ClusterAddress cluster, string id)
         await using var own = grains.LinesOf(batch, file).GetAsyncEnumerator(cancellation);
         var hasMore = await own.MoveNextAsync();
         foreach (var (place, line) in file.Lines(() => hasMore ? own.Current : null).Index())
-            hasMore = hasMore && AnswerFile.Comparable(own.Current) == AnswerFile.Comparable(line) ? await own.MoveNextAsync()
+            hasMore = hasMore && file.Comparable(own.Current) == file.Comparable(line) ? await own.MoveNextAsync()
                 : throw new UserError($"{file.Place}:{place + 1}: no result of batch {id}; name another file with --out");
         await using var lines = path is null ? null : file.Append();
         for (; hasMore; hasMore = await own.MoveNextAsync())

@@ -11,9 +11,9 @@ internal static class DataReference
     {
         var page = new StringBuilder();
         page.Append("# Preference data\n\n").Append(Markdown.Generated).Append("""
-            Data can be one file or a folder of JSON Lines, JSON (both also gzipped), Parquet, CSV or TSV. A row's columns determine its
-            layout, and other columns are ignored. `selfjudge data inspect --data FILE` counts the rows that are kept and skipped, and
-            shows what a model would learn. One prompt in ten is held out, with all its pairs.
+            Data can be one file or a folder of JSON Lines, JSON (both also gzipped), Parquet, CSV, TSV or `.xlsx`. A row's columns
+            determine its layout, and other columns are ignored. `selfjudge data inspect --data FILE` counts the rows that are kept
+            and skipped, and shows what a model would learn. One prompt in ten is held out, with all its pairs.
 
 
             """);
@@ -43,6 +43,9 @@ internal static class DataReference
             | subsets or splits | [One is read](../howto/install.md#subsets-and-splits). |
             | a folder | Hidden files, metadata, and validation or test files beside others are skipped and named. |
             | a table | It needs a header line, commas, semicolons or tabs, and UTF-8 or UTF-16. A file with tabs needs no quoting. |
+            | a title, a repeated header, or a `#` line too short to be a row | It is left out and named. |
+            | a table of one column | Each unquoted line is one cell. |
+            | a workbook | The first sheet with known columns is read. |
             | responses that are equal once cut to the model's length | `dpo` and `rm` skip and count the pair. |
 
             ## Other columns
@@ -55,6 +58,7 @@ internal static class DataReference
 
             A prompt is a text or a list of turns, and a response is a text or one turn. `system` names the column of a system message.
             Without `prompt`, both responses are whole dialogues. Without `rejected`, the rows are single answers.
+            `chosen` must be the better answer in every row.
 
             ## Limits
 

@@ -87,13 +87,23 @@ public sealed class DataInspectTests : IDisposable
         Assert.Contains(Warning, (await _folder.Client("train", recipe, "--data", file, "--model", TestData.Path("llama"))).Errors);
     }
 
-    [Fact]
-    public async Task Data_without_a_pair_is_an_error()
+    [Theory]
+    [InlineData("rows.csv", "PROMPT,OUTPUT\nwhy ?,\nhow ?,")]
+    [InlineData("rows.txt", "why ?\nhow ?")]
+    public async Task Prompts_alone_are_counted(string name, string text)
     {
-        var file = _folder.Write("rows.jsonl", """{"prompt": "why ?"}""");
+        var ended = await _folder.Client("data", "inspect", "--data", _folder.Write(name, text));
+        Assert.True(ended.ExitCode == 0, ended.ToString());
+        Assert.Contains("rows: 2 read, 2 kept as prompts", ended.Output);
+    }
+
+    [Fact]
+    public async Task Data_without_a_pair_or_a_prompt_is_an_error()
+    {
+        var file = _folder.Write("rows.jsonl", """{"ask": "why ?"}""");
         var ended = await _folder.Client("data", "inspect", "--data", file);
         Assert.Equal(1, ended.ExitCode);
-        Assert.Contains($"{file}:1: the row has no known layout: it has \"prompt\". The known layouts are TRL; ", ended.Output);
+        Assert.Contains($"{file}:1: the row has no known layout: it has \"ask\". The known layouts are TRL; ", ended.Output);
         Assert.Contains($"{file}: no row holds a usable pair", ended.Errors);
     }
 

@@ -74,8 +74,15 @@ internal sealed partial class AnswerFile(string? path, AnswerForm form, IReadOnl
         Comparable(line).StartsWith(Comparable(Before(prompt)), StringComparison.Ordinal)
         && line.TrimEnd('\r').EndsWith(After(prompt, job), StringComparison.Ordinal);
 
-    /// <summary>A line without what differs between versions: earlier ones marked more numbers as text.</summary>
-    public static string Comparable(string line) => line.TrimEnd('\r').Replace("\"'-", "\"-", StringComparison.Ordinal);
+    /// <summary>A line without what may differ in a file of the same answers.</summary>
+    public string Comparable(string line) => form switch
+    {
+        // Earlier versions marked more numbers as text.
+        AnswerForm.Csv => line.TrimEnd('\r').Replace("\"'-", "\"-", StringComparison.Ordinal),
+        // A workbook has only one kind of line break.
+        AnswerForm.Packed => JsonReturn().Replace(line.TrimEnd('\r'), @"\n"),
+        _ => line.TrimEnd('\r'),
+    };
 
     /// <summary>How a prompt's line begins.</summary>
     public string Before(BatchPrompt prompt)
@@ -132,8 +139,7 @@ internal sealed partial class AnswerFile(string? path, AnswerForm form, IReadOnl
     {
         var own = input.Shape.Separator;
         var usual = RowFiles.Ends(path, ".tsv") ? '\t' : ',';
-        var begun = from columns in new[] { input.Columns, input.EarlierColumns } = [input.Columns, [.. input.Columns.Except([.. input.Shape.Unnamed, .. input.Shape.Dates])]];
-        var begun = from columns in choices
+        var begun = from columns in new[] { input.Columns, input.EarlierColumns }
                     from separator in new[] { usual, own }
                     select Of(path, AnswerForm.Csv, input, columns, separator);
         if (File.Exists(path) && begun.FirstOrDefault(file => file.HasHeader()) is { } continued)
@@ -157,6 +163,9 @@ internal sealed partial class AnswerFile(string? path, AnswerForm form, IReadOnl
 
     [GeneratedRegex("""\A\{"index":0,"job":""")]
     private static partial Regex FullRow();
+
+    [GeneratedRegex(@"\\r(\\n)?")]
+    private static partial Regex JsonReturn();
 
     private bool HasHeader()
     {

@@ -90,10 +90,10 @@ internal sealed class PackedAnswers
     private bool Repeats(string[] cells, JsonElement row) => _input.Columns.Zip(cells)
         .All(cell => _input.Shape.Dates.Contains(cell.First) || Holds(cell.Second, row.Value(cell.First)));
 
-    // Formats spell numbers and missing keys in their own ways, so only texts are compared, at any depth.
+    // Formats spell numbers, missing keys and line breaks in their own ways, so only texts are compared.
     private static bool Holds(string cell, JsonElement? value) => value?.ValueKind switch
     {
-        JsonValueKind.String => $"{value}" == cell,
+        JsonValueKind.String => $"{value}".ReplaceLineEndings() == cell.ReplaceLineEndings(),
         JsonValueKind.Array or JsonValueKind.Object => Texts(value.Value).All(text =>
             cell.Contains(text, StringComparison.Ordinal)
             || cell.Contains(JsonSerializer.Serialize(text, PromptResult.Json)[1..^1], StringComparison.Ordinal)),

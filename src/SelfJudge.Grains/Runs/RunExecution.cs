@@ -125,7 +125,7 @@ internal sealed class RunExecution(string runId, RunRequest request, Recipe reci
         _progress.Continue(FinishedStages.Read(_folder, recipe));
         var remaining = recipe.Stages.Skip(_progress.Finished.Count).ToList();
         _progress.Enter(remaining.FirstOrDefault());
-        var data = await catalog.Get(runId, recipe);
+        var data = await catalog.Get(runId, DataRecord.AsBegun(_folder, recipe));
         if (recipe.Stages.FirstOrDefault(s => s.Steps == 0) is { } open)
             throw new RecipeException(
                 $"stage {open.Name} has epochs but no steps: a run is started with the steps that its data makes of them");

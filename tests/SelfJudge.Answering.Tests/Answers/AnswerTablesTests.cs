@@ -74,9 +74,10 @@ public sealed class AnswerTablesTests : IDisposable
     }
 
     [Theory]
-    [InlineData("out.xlsx")]
-    [InlineData("out.parquet")]
-    public async Task A_packed_file_is_continued_after_a_stop_and_a_crash_but_not_for_other_prompts(string name)
+    [InlineData("out.xlsx", "a\nb\n")]
+    [InlineData("out.parquet", "a\r\nb\r")]
+    public async Task A_packed_file_is_continued_after_a_stop_and_a_crash_but_not_for_other_prompts(
+        string name, string lineBreaks)
     {
         string[] texts = ["a\r\nb\r", " \u0001\t", "_x0041_ _x005F_ & 🌊", "1e5", "@@@fileid@@@,x"];
         Write("in.json", JsonSerializer.Serialize(texts.Select(prompt => new { prompt, tags = new[] { prompt } })));
@@ -87,7 +88,7 @@ public sealed class AnswerTablesTests : IDisposable
         await Answer("in.json", name, upTo: 5);
         await Assert.ThrowsAsync<UserError>(() => Answer(Write("other.csv", "prompt,tags\nz,"), name, upTo: 1));
 
-        Assert.Equal(texts.Select((text, i) => $"{text}={i}"),
+        Assert.Equal(texts.Skip(1).Prepend(lineBreaks).Select((text, i) => $"{text}={i}"),
             PreferenceFiles.ReadAnswers(_folder.In(name)).Select(given => given.Prompt[0].Content + given.Answer));
         Assert.Single(Directory.GetFiles(_folder.Path, "out*"));
     }

@@ -57,5 +57,20 @@ public sealed class DataRecordTests : IDisposable
         Assert.Null(Record.Exception(() => DataRecord.Keep(_run, _recipe)));
     }
 
+    [Theory]
+    [InlineData(false, 3)]
+    [InlineData(true, 2)]
+    public void A_run_goes_on_with_the_rows_that_it_began_with(bool isOfEarlierVersion, int rows)
+    {
+        File.WriteAllText(_folder.In("a.csv"), "prompt\na\n# b\nc");
+        var recipe = new Recipe { Data = new DataRecipe { Pairs = _folder.In("a.csv") } };
+        DataRecord.Keep(_run, recipe);
+        if (isOfEarlierVersion)
+            File.Delete(_run.DataReader);
+        Learn();
+        DataRecord.Keep(_run, recipe);
+        Assert.Equal(rows, new FileTrainingData(DataRecord.AsBegun(_run, recipe).Data, 1).Report.Kept);
+    }
+
     private void Learn() => File.WriteAllText(Path.Combine(_run.Checkpoints, "step-1.safetensors"), "");
 }
