@@ -8,16 +8,23 @@ using SelfJudge.Client.Sessions;
 using SelfJudge.Client.SharedOptions;
 using SelfJudge.Client.Train;
 using SelfJudge.CommandLine;
+using SelfJudge.Preferences.Data;
 using SelfJudge.Preferences.Recipes;
+using SelfJudge.Preferences.Settings;
+using SelfJudge.Runs.Continuing;
+using SelfJudge.World;
 
 namespace SelfJudge.Client.Align;
 
 /// <summary>The whole method on a user's model in one run: a judge, DPO as the control, and Self-Judge.</summary>
 internal sealed class AlignCommand
 {
+    // For answers of the finished model. Training samples are shorter, to save time.
+    private const int WholeAnswer = 512;
+
     private readonly Option<string> _model = new("--model")
     {
-        Description = "The model to align: a Hugging Face folder or name, or a run.",
+        Description = "The model to align: a Hugging Face folder or name. A run is continued, with its judge.",
         Required = true,
     };
     private readonly Option<string[]> _data = new("--data")
@@ -38,6 +45,11 @@ internal sealed class AlignCommand
     };
     private readonly Option<bool> _print =
         new("--print") { Description = "Print the planned recipe and train nothing. 'train --recipe' runs it." };
+    private readonly Option<bool> _detach = new("--detach")
+    {
+        Description = "Hand the run to the cluster, by default the local one, print how to follow it, and exit.",
+    };
+
     private readonly JudgeFormOption _form = new(hasProbe: true);
     private readonly FeedbackOptions _feedback = new();
     private readonly Option<ColumnPaths?> _columns = CommonOptions.Columns();
@@ -54,7 +66,7 @@ internal sealed class AlignCommand
             + "and keep the better model.")
         {
             own._model, own._data, own._prompts, own._time, own._form.Option, own._columns, own._recipe, own._settings, own._print,
-            own._output,
+            own._output, own._detach,
         };
         own._feedback.AddTo(command);
         command.Add(ThinkingOption.Create());
@@ -76,10 +88,8 @@ internal sealed class AlignCommand
             _ = OutputPlace.Folder(output ?? RunNames.Root);
             RunNames.CheckNew(output);
         }
-        var cluster = _cluster.Resolve(parse);
+        var cluster = parse.GetValue(_detach) ? _cluster.OrLocal(parse) : _cluster.Resolve(parse);
         var device = _device.Resolve(parse, cluster);
-        if (cluster is not null)
-            Notes.Say("the time is planned by this machine's speed; on faster model hosts the run ends sooner");
         var recipe = await Plan(parse, device, cluster, time, spent, cancellation);
         if (parse.GetValue(_print))
         {
@@ -87,42 +97,40 @@ internal sealed class AlignCommand
             return RunExecutor.Succeeded;
         }
         return await _pages.Serve(parse, server => RunExecutor.Execute(recipe, RunNames.New(output, recipe.Name), cluster, device,
-            parse.GetValue(CommandLineProgram.Verbose), cancellation, pages: server), cancellation);
+            parse.GetValue(CommandLineProgram.Verbose), cancellation, parse.GetValue(_detach), server), cancellation);
     }
 
     private async Task<Recipe> Plan(ParseResult parse, DeviceChoice device, ClusterAddress? cluster, TimeSpan time, Stopwatch spent,
         CancellationToken cancellation)
     {
-        var pairs = parse.GetValue(_data) ?? [];
+        var pairs = RunRecipe.FindData(parse.GetValue(_data) ?? []);
         var prompts = parse.GetValue(_prompts);
-        if (pairs.Length == 0 && (prompts is null || !_feedback.HasGraders(parse) && !_feedback.HasTeacher(parse)
-            && parse.GetValue(_form.Option) != "probe"))
-            throw new UserError("Option '--data' is required, unless you give --prompts with --grader, --teacher or --judge-form probe.");
         // Prompts that stand in for the data have a tenth held out too.
-        string[] files = pairs.Length > 0 ? pairs : [prompts!];
-        string[] ofPrompts = pairs.Length > 0 && prompts is not null ? [$"data.prompts={RunRecipe.Quoted(prompts)}"] : [];
+        var files = pairs.Count > 0 || prompts is null ? pairs : RunRecipe.FindData([prompts]);
+        string[] ofPrompts = pairs.Count > 0 && prompts is not null ? [$"data.prompts={RunRecipe.Quoted(prompts)}"] : [];
         string[] settings =
             [.. ofPrompts, .. _form.Settings(parse), .. ThinkingOption.Settings(parse),
                 .. CommonOptions.SettingsWith(parse.GetValue(_settings), parse.GetValue(_columns))];
-        var own = parse.GetValue(_recipe);
-        var shipped = AlignRecipes.Choose(pairs.Length > 0, _feedback.HasGraders(parse) && !_feedback.HasTeacher(parse), settings);
-        var path = own ?? ShippedRecipes.PathOf(shipped.Name);
-        settings = own is null ? [.. shipped.Settings, .. settings] : settings;
-        var feedback = _feedback.Settings(parse, cluster, settings, all => RunRecipe.Read(path, parse.GetValue(_model), files, [], all));
-        // With --print, the standard output must be the recipe alone.
-        var (recipe, data) = RunRecipe.Load(path, parse.GetValue(_model), files, [], [.. feedback, .. settings],
-            parse.GetValue(_print) ? Console.Error : Console.Out);
-        if (data is null || pairs.Length > 0 && data.Pairs.Count == 0 || recipe.Model.Path is null)
-            throw new UserError("align needs a model and pairs of a chosen and a rejected answer: 'data inspect' shows what --data holds");
-        var planner = new AlignPlanner(data, device, settings) { ChoosesStages = own is null && shipped.Name == "align-probe" };
+        var overrides = new RecipeOverrides(settings);
+        var continued = FindContinued(parse, overrides);
+        var (recipe, data, shipped) = continued is null ? New(parse, cluster, files, settings)
+            : Continue(parse, cluster, continued, files, settings);
+        if (pairs.Count > 0 && data.Pairs.Count == 0)
+            throw NoPairs();
+        var planner = new AlignPlanner(data, device, overrides) { ChoosesStages = shipped == "align-probe" };
         try
         {
-            recipe = own is null ? planner.ForLabels(planner.WithRates(recipe)) : recipe;
+            recipe = shipped is null ? recipe : planner.WithRates(recipe);
+            recipe = parse.GetValue(_recipe) is null ? planner.ForLabels(recipe) : recipe;
             recipe = cluster is null ? await planner.WithinMemory(recipe, cancellation) : recipe;
+            var isUntimed = parse.GetResult(_time)!.Implicit;
+            if (isUntimed && continued is not null && ContinuedRecipe.WithOnePass(recipe, data, overrides) is { } once)
+                return once;
             // A person should see the first pair at once, and takes a time of their own.
-            if (pairs.Length == 0 && recipe.ProbeReader is not null && recipe.Stages[^1].Teacher is { IsPerson: true }
-                && parse.GetResult(_time)!.Implicit)
+            if (isUntimed && pairs.Count == 0 && recipe is { ProbeReader: not null, Stages: [.., { Teacher.IsPerson: true }] })
                 return recipe;
+            if (cluster is not null)
+                Notes.Say("the time is planned by this machine's speed; on faster model hosts the run ends sooner");
             return await planner.WithinTime(recipe, time, spent, cancellation);
         }
         catch (ArgumentException e)
@@ -130,4 +138,65 @@ internal sealed class AlignCommand
             throw new UserError(e.Message); // a template that this tokenizer or length has no room for
         }
     }
+
+    private ContinuedRecipe? FindContinued(ParseResult parse, RecipeOverrides settings)
+    {
+        var model = parse.GetValue(_model)!;
+        if (File.Exists(Path.Combine(model, "config.json")) || RunNames.TryFind(model) is not { } run
+            || new Continuation(run) is not { HasJudge: true } earlier)
+            return null;
+        var continued = new ContinuedRecipe(earlier, HasPairs(parse), _feedback.HasTeacher(parse), _feedback.HasGraders(parse));
+        var obstacle = parse.GetValue(_recipe) is null ? continued.FindObstacle(settings) : "--recipe names another recipe";
+        if (obstacle is null)
+            return continued;
+        if (earlier.Earlier.AdapterOf(earlier.Last) is not null)
+            throw new UserError($"{run.Name} cannot be continued, because {obstacle}. For a new run with a new judge, "
+                + $"merge it first: convert --model {model} --merge --out DIR");
+        RunRecipe.Warn($"{run.Name} is not continued, because {obstacle}. A new run with a new judge starts from its weights");
+        return null;
+    }
+
+    private (Recipe, TrainingData, string? Shipped) Continue(ParseResult parse, ClusterAddress? cluster,
+        ContinuedRecipe continued, List<string> files, string[] settings)
+    {
+        ContinuedRecipe.CheckCanWait(continued.Earlier.Run, cluster);
+        var feedback = _feedback.Settings(parse, cluster, settings, all => continued.Read(files, all));
+        var read = continued.Read(files, [.. feedback, .. settings]);
+        continued.Announce(read);
+        var (recipe, data) = RunRecipe.Checked(read, Output(parse));
+        return (recipe, data ?? RecipeData.Load(recipe.Data, recipe.Seed), null);
+    }
+
+    private (Recipe, TrainingData, string? Shipped) New(ParseResult parse, ClusterAddress? cluster, List<string> files,
+        string[] settings)
+    {
+        var model = parse.GetValue(_model)!;
+        var own = parse.GetValue(_recipe);
+        var hasLabels = HasPairs(parse) || _feedback.HasGraders(parse) || _feedback.HasTeacher(parse);
+        var isGraded = _feedback.HasGraders(parse) && !_feedback.HasTeacher(parse);
+        var shipped = AlignRecipes.Choose(HasPairs(parse), isGraded, settings);
+        var given = new RecipeOverrides([.. shipped.Settings, .. settings]);
+        var rules = new RevisionRules(own is null && int.TryParse(given.Value("revision"), out var number) ? number : 0);
+        var keepsProbe = rules.ContinuesRuns && shipped.Name == "probe" && !hasLabels && !given.Has("judge.probe.from");
+        var ofProbe = keepsProbe ? TaughtJudge.Settings(model) : [];
+        if (files.Count == 0 || !hasLabels && ofProbe.Length == 0 && parse.GetValue(_form.Option) != "probe")
+            throw new UserError("Option '--data' is required, unless you give --prompts with --grader, --teacher or --judge-form probe.");
+        if (own is null && shipped.DecidedBy is { } key)
+            Notes.Say($"note: {key} chooses the recipe {shipped.Name}, which has no probe");
+        string[] ofLength = rules.GivesWholeAnswers && !given.Has("sampling.max_new_tokens")
+            ? [$"answer_tokens={WholeAnswer}"] : [];
+        settings = own is null ? [.. shipped.Settings, "rollout.shards=0", .. ofProbe, .. ofLength, .. settings] : settings;
+        var path = own ?? ShippedRecipes.PathOf(shipped.Name);
+        var feedback = _feedback.Settings(parse, cluster, settings, all => RunRecipe.Read(path, model, files, [], all));
+        var (recipe, data) = RunRecipe.Load(path, model, files, [], [.. feedback, .. settings], Output(parse));
+        return data is null || recipe.Model.Path is null ? throw NoPairs() : (recipe, data, own is null ? shipped.Name : null);
+    }
+
+    private bool HasPairs(ParseResult parse) => parse.GetValue(_data) is [_, ..];
+
+    // With --print, the standard output must be the recipe alone.
+    private TextWriter Output(ParseResult parse) => parse.GetValue(_print) ? Console.Error : Console.Out;
+
+    private static UserError NoPairs() =>
+        new("align needs a model and pairs of a chosen and a rejected answer: 'data inspect' shows what --data holds");
 }

@@ -13,13 +13,14 @@ using SelfJudge.Runs.Reporting;
 namespace SelfJudge.Client.Align;
 
 /// <summary>Fits the recipe of <c>align</c> to the model, the machine and the time. What the user has set stays.</summary>
-/// <param name="settings">The user's settings, as <c>key=value</c>.</param>
-internal sealed class AlignPlanner(TrainingData data, DeviceChoice device, IReadOnlyList<string> settings)
+internal sealed class AlignPlanner(TrainingData data, DeviceChoice device, RecipeOverrides settings)
 {
     // The recipe's learning rates were chosen at this hidden size. Wider models need lower ones, about in proportion.
     private const double TunedWidth = 576;
 
     private const double TimingShare = 0.004;
+
+    private const int ManyPasses = 10;
 
     private readonly PlanTarget _target = RunPreflight.TargetOf(device);
 
@@ -30,11 +31,13 @@ internal sealed class AlignPlanner(TrainingData data, DeviceChoice device, IRead
     public Recipe ForLabels(Recipe recipe)
     {
         var last = recipe.Stages[^1];
-        var isFew = data.Pairs.Count < AlignRecipes.FewestForControl;
-        if (ChoosesStages && (isFew || last.Kl == 0) && !settings.Any(setting => setting.Contains("DPO", StringComparison.Ordinal)))
+        var pairs = ChoosesStages ? PairCensus.Of(data.Pairs).Distinct : 0;
+        var isFew = pairs < AlignRecipes.FewestForControl;
+        if (ChoosesStages && (isFew || last.Kl == 0) && recipe.Control is { } control
+            && !settings.Touches(recipe, control) && !settings.RefersTo(control))
         {
             if (isFew && last.Teacher is null)
-                Notes.Say($"note: {data.Pairs.Count} training pairs can teach a probe a clear style, but not facts. They are too few to "
+                Notes.Say($"note: {pairs} training pairs can teach a probe a clear style, but not facts. They are too few to "
                     + "measure it well or to train a control, so the run has none. About 100 pairs allow both");
             recipe = AlignRecipes.WithoutControl(recipe);
         }
@@ -51,7 +54,7 @@ internal sealed class AlignPlanner(TrainingData data, DeviceChoice device, IRead
         var scale = Math.Min(1, TunedWidth / ModelFolder.ReadConfig(recipe.Model.Path!).HiddenSize);
         return recipe with
         {
-            Stages = [.. recipe.Stages.Select((s, i) => IsSet($"stages.{s.Name}.learning_rate") || IsSet($"stages.{i}.learning_rate") ? s
+            Stages = [.. recipe.Stages.Select(s => settings.Touches(recipe, s.Name, "learning_rate") ? s
                 : s with { LearningRate = Math.Round(scale * s.LearningRate, 7) })],
         };
     }
@@ -80,11 +83,16 @@ internal sealed class AlignPlanner(TrainingData data, DeviceChoice device, IRead
         var speeds = await RunSpeeds.Measure(recipe, data, _target.Host, TimingShare * time, cancellation);
         (recipe, speeds) = WithJsft(recipe, speeds, time);
         speeds = await WithGraders(recipe, speeds, cancellation);
-        var budget = new TimeBudget(speeds, data.HeldOutPairs.Count, data.HeldOutPrompts.Count, IsSet) { Pairs = data.Pairs.Count };
+        var budget = new TimeBudget(speeds, data.HeldOutPairs.Count, data.HeldOutPrompts.Count, settings) { Pairs = data.Pairs.Count };
         recipe = budget.Fit(recipe, time, spent.Elapsed);
-        Notes.Say($"plan for {Duration.Text(time.TotalSeconds)}:");
+        var planned = Duration.Text(budget.Seconds(recipe));
+        Notes.Say($"plan for {Duration.Text(time.TotalSeconds)} at most; it takes about {planned}:");
         foreach (var part in budget.Parts(recipe))
             Notes.Say(part);
+        var last = recipe.Stages[^1];
+        if (last.Spec.IsRollout && (long)last.Steps * last.Prompts / data.PromptCount is > ManyPasses and var passes)
+            Notes.Say($"warning: that makes {passes:N0} passes over {data.PromptCount:N0} prompts, so the model may "
+                + "learn only these: give more prompts, or less --time");
         return recipe;
     }
 
@@ -108,7 +116,7 @@ internal sealed class AlignPlanner(TrainingData data, DeviceChoice device, IRead
     private (Recipe, RunSpeeds) WithJsft(Recipe recipe, RunSpeeds speeds, TimeSpan time)
     {
         if (!ChoosesStages || data.Pairs.Count < AlignRecipes.FewestForJsft || recipe.Stages is not [var control, { Teacher: null }]
-            || settings.Any(setting => setting.Contains(".adapter", StringComparison.Ordinal)))
+            || settings.Has("stages.*.adapter"))
             return (recipe, speeds);
         var jsft = AlignRecipes.Jsft(data.Pairs.Count) with { Optimizer = control.Optimizer };
         jsft = WithRates(recipe with { Stages = [jsft] }).Stages[0];
@@ -116,10 +124,6 @@ internal sealed class AlignPlanner(TrainingData data, DeviceChoice device, IRead
         return step * jsft.Steps > TimeBudget.ProbeControl * time.TotalSeconds ? (recipe, speeds)
             : (AlignRecipes.After(jsft, recipe), speeds with { Steps = speeds.Steps.Append(new(jsft.Name, step)).ToDictionary() });
     }
-
-    // A key is set too by a setting of the group that it is in.
-    private bool IsSet(string key) => settings.Select(s => s.Split('=', 2)).Any(s => s[0].Trim() == key
-        || key.StartsWith($"{s[0].Trim()}.", StringComparison.Ordinal) && s[^1].Contains(key.Split('.')[^1], StringComparison.Ordinal));
 
     // A lack of memory on a GPU shows when its speed is measured.
     private Task<RunPlan> Memory(Recipe recipe, CancellationToken cancellation) =>

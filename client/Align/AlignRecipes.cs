@@ -1,12 +1,12 @@
-using System.Text.RegularExpressions;
 using SelfJudge.Client.Recipes;
 using SelfJudge.Preferences.Methods;
 using SelfJudge.Preferences.Recipes;
+using SelfJudge.Preferences.Settings;
 
 namespace SelfJudge.Client.Align;
 
 /// <summary>Which shipped recipe <c>align</c> starts from, and which of its stages it runs.</summary>
-internal static partial class AlignRecipes
+internal static class AlignRecipes
 {
     /// <summary>With fewer pairs, nothing could stop a control in time or tell a judge from chance.</summary>
     public const int FewestForControl = 40;
@@ -16,15 +16,22 @@ internal static partial class AlignRecipes
 
     private const string Taught = "align";
 
-    /// <summary>The recipe's name, and the settings that come before the user's.</summary>
+    // Keys that only make sense for a model that is taught to judge.
+    private static readonly string[] OfTaughtJudge =
+    [
+        "judge", "judge.templates", "stages", "stages.*.judge", "stages.*.judge_templates", "stages.*.from",
+        "stages.*.teacher.alone", "stages.*.teacher.ask", "stages.*.teacher.replay", "stages.*.teacher.judge_weight",
+    ];
+
+    /// <summary>The recipe's name, the settings that come before the user's, and the key that decided.</summary>
     /// <param name="isGraded">Whether a grader judges every sample.</param>
-    public static (string Name, string[] Settings) Choose(bool hasPairs, bool isGraded, IReadOnlyList<string> settings)
+    public static (string Name, string[] Settings, string? DecidedBy) Choose(bool hasPairs, bool isGraded,
+        IReadOnlyList<string> settings)
     {
         var released = hasPairs ? Taught : "graded";
-        // A stage's number would mean another stage without JSFT.
-        if (settings.Any(setting => OfTaughtJudge().IsMatch(setting) || hasPairs && NumberedStage().IsMatch(setting)))
-            return (released, []);
-        return isGraded ? (released, ["revision=4"]) : (hasPairs ? "align-probe" : "probe", []);
+        if (new RecipeOverrides(settings).Given.FirstOrDefault(s => NeedsTaughtJudge(s, hasPairs)) is { } deciding)
+            return (released, [], deciding.Path);
+        return (isGraded ? released : hasPairs ? "align-probe" : "probe", [$"revision={Revisions.Fifth}"], null);
     }
 
     public static Recipe WithoutControl(Recipe recipe) => recipe with
@@ -45,14 +52,14 @@ internal static partial class AlignRecipes
     public static Recipe After(StageRecipe first, Recipe recipe) =>
         recipe with { Stages = [first, .. recipe.Stages.Select(stage => stage with { From = first.Name, Adapter = null })] };
 
-    // Settings that only make sense for a model that is taught to judge, as in revision 3.
-    [GeneratedRegex("""
-        ^\s*( revision\s*=\s*[123]\b | judge\.form\s*=(?!\s*probe) | (judge|judge\.templates|stages)\s*= | stages\.JSFT\b
-            | (evaluation|control)[\w.]*\s*=.*\bJSFT\b | evaluation\.judge\s*=\W*(DPO|Self-Judge|Graded)\W*$
-            | stages\.[^.=]+\.(judge|judge_templates|from|teacher\.(alone|ask|replay|judge_weight))\s*= )
-        """, RegexOptions.IgnorePatternWhitespace)]
-    private static partial Regex OfTaughtJudge();
-
-    [GeneratedRegex(@"^\s*stages[.\[]\d")]
-    private static partial Regex NumberedStage();
+    private static bool NeedsTaughtJudge(RecipeOverride setting, bool hasPairs) => setting switch
+    {
+        { Path: "revision", Text: var text } =>
+            int.TryParse(text, out var number) && !new RevisionRules(number).AlignsByProbe,
+        { Path: "judge.form", Text: var form } => form != "probe",
+        { Path: "evaluation.judge", Text: "DPO" or "Self-Judge" or "Graded" } or { Stage: "JSFT" } => true,
+        { Keys: ["evaluation" or "control", ..] } => setting.Flattened().Any(part => part.Text == "JSFT"),
+        // A stage's number would mean another stage without JSFT.
+        _ => hasPairs && int.TryParse(setting.Stage, out _) || Array.Exists(OfTaughtJudge, setting.Is),
+    };
 }

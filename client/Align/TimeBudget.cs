@@ -11,8 +11,8 @@ namespace SelfJudge.Client.Align;
 /// </summary>
 /// <param name="heldOutPairs">How many pairs the data holds out.</param>
 /// <param name="heldOutPrompts">How many prompts the data holds out.</param>
-/// <param name="isSet">Whether the user has set a key, which then stays as it is.</param>
-internal sealed class TimeBudget(RunSpeeds speeds, int heldOutPairs, int heldOutPrompts, Func<string, bool> isSet)
+/// <param name="settings">What the user has set stays as it is.</param>
+internal sealed class TimeBudget(RunSpeeds speeds, int heldOutPairs, int heldOutPrompts, RecipeOverrides settings)
 {
     /// <summary>The share of the time for a probe's control, which limits the labels of both.</summary>
     public const double ProbeControl = 0.25;
@@ -90,11 +90,11 @@ internal sealed class TimeBudget(RunSpeeds speeds, int heldOutPairs, int heldOut
         recipe = WithMeasurements(recipe, seconds);
         recipe = recipe with
         {
-            Stages = [.. recipe.Stages.Select((s, i) => IsOpen(s, i) ? s with { Steps = Steps(recipe, s, seconds) } : s)],
+            Stages = [.. recipe.Stages.Select(s => IsOpen(recipe, s) ? s with { Steps = Steps(recipe, s, seconds) } : s)],
         };
         if (recipe.ProbeReader is not null)
             recipe = WithProbe(recipe, seconds);
-        var sampling = recipe.Stages.Where((s, i) => s.Spec.IsRollout && IsOpen(s, i)).ToList();
+        var sampling = recipe.Stages.Where(s => s.Spec.IsRollout && IsOpen(recipe, s)).ToList();
         var left = Math.Max(0, seconds - Seconds(recipe)) / Math.Max(1, sampling.Count);
         StageRecipe Longer(StageRecipe stage) => stage with { Steps = stage.Steps + Count(left, speeds.Steps[stage.Name]) };
         return recipe with { Stages = [.. recipe.Stages.Select(s => sampling.Contains(s) ? Longer(s) : s)] };
@@ -103,12 +103,12 @@ internal sealed class TimeBudget(RunSpeeds speeds, int heldOutPairs, int heldOut
     private Recipe WithMeasurements(Recipe recipe, double seconds)
     {
         var judge = recipe.Judge;
-        if (!isSet("judge.gate_pairs"))
+        if (!settings.Has("judge.gate_pairs"))
             judge = judge with { GatePairs = Size(Gate, speeds.JudgedPair, FewestGatePairs, judge.GatePairs) };
-        if (!isSet("judge.held_out_pairs"))
+        if (!settings.Has("judge.held_out_pairs"))
             judge = judge with { HeldOutPairs = Size(Measuring, speeds.JudgedPair, FewestPairs, recipe.JudgedPairs) };
         var evaluation = recipe.Evaluation;
-        if (evaluation is not null && !isSet("evaluation.prompts"))
+        if (evaluation is not null && !settings.Has("evaluation.prompts"))
             evaluation = evaluation with { Prompts = Size(Evaluating, PromptSeconds(recipe), FewestPrompts, recipe.EvaluatedPrompts) };
         return recipe with { Judge = judge, Evaluation = evaluation };
 
@@ -120,10 +120,11 @@ internal sealed class TimeBudget(RunSpeeds speeds, int heldOutPairs, int heldOut
     private Recipe WithProbe(Recipe recipe, double seconds)
     {
         var probe = recipe.Judge.Probe;
-        if (!isSet("judge.probe.pairs") && recipe.Control is null)
+        if (!settings.Has("judge.probe.pairs") && recipe.Control is null)
             probe = probe with { Pairs = Math.Min(probe.Pairs, Count(Supervised * seconds, speeds.ProbedPair)) };
         StageRecipe Stopped(StageRecipe stage) =>
-            stage.Name != recipe.Control || stage.Select != ModelSelection.HeldOut || isSet($"stages.{stage.Name}.measure_every") ? stage
+            stage.Name != recipe.Control || stage.Select != ModelSelection.HeldOut
+                || settings.Touches(recipe, stage.Name, "measure_every") ? stage
                 : stage with { MeasureEvery = Math.Clamp((Pairs + stage.Prompts - 1) / Math.Max(1, stage.Prompts), 1, stage.Steps) };
         return recipe with { Judge = recipe.Judge with { Probe = probe }, Stages = [.. recipe.Stages.Select(Stopped)] };
     }
@@ -141,8 +142,8 @@ internal sealed class TimeBudget(RunSpeeds speeds, int heldOutPairs, int heldOut
         return Math.Min(stage.Steps, Math.Max(FewestSteps, Count(share * seconds, speeds.Steps[stage.Name])));
     }
 
-    private bool IsOpen(StageRecipe stage, int index) => stage.Kl != 0 && !new[] { stage.Name, $"{index}" }
-        .Any(named => isSet($"stages.{named}.steps") || isSet($"stages.{named}.epochs"));
+    private bool IsOpen(Recipe recipe, StageRecipe stage) => stage.Kl != 0
+        && !settings.Touches(recipe, stage.Name, "steps") && !settings.Touches(recipe, stage.Name, "epochs");
 
     private static int Count(double seconds, double each) => (int)Math.Min(Math.Round(seconds / each), int.MaxValue / 2);
 }

@@ -25,13 +25,13 @@ internal sealed class SubmitCommand
 
     private readonly Option<ColumnPaths?> _columns = CommonOptions.Columns();
     private readonly Option<bool> _short = CommonOptions.Short();
-    private readonly Option<int> _samples = CommonOptions.Samples("Completions per prompt.", 16);
+    private readonly Option<int> _samples = CommonOptions.Samples("Completions per prompt. With --learn, as in the run.", 16);
     private readonly Option<string?> _model =
         new("--model") { Description = "A run, a model folder or an adapter folder. The default is the newest completed run." };
     private readonly Option<string?> _output = new("--out")
     {
         Description = "The results file, with one JSON line per prompt, or a table if it ends with .csv, .tsv, .xlsx or .parquet. "
-            + "- prints the results. An unfinished file is continued. It is required without --detach.",
+            + "- prints the results. An unfinished file is continued. It is required without --detach or --learn.",
     };
     private readonly Option<bool> _detach = new("--detach")
     {
@@ -44,6 +44,7 @@ internal sealed class SubmitCommand
     };
     private readonly GraderOption _graders = new("A reward function that chooses among the completions, in place of the model.");
     private readonly Option<string[]> _stop = new("--stop") { Description = "A completion ends before this text. It may be repeated." };
+    private readonly LearnOptions _learn = new();
     private readonly ProbeOptions _probe = new();
     private readonly SteeringOptions _steering = new();
     private readonly SamplingChoices _sampling = new();
@@ -59,6 +60,7 @@ internal sealed class SubmitCommand
             own._prompts, own._columns, own._samples, own._model, own._output, own._short, own._detach, own._template,
             SeparatorOption.Create(), ThinkingOption.Create(), own._judgeTemplate, own._graders.Option,
         };
+        own._learn.AddTo(command);
         own._probe.AddTo(command);
         own._cluster.AddTo(command);
         own._device.AddTo(command);
@@ -68,11 +70,13 @@ internal sealed class SubmitCommand
         own._prior.AddTo(command);
         command.SetAction((parse, cancellation) => (parse.GetValue(own._detach), parse.GetValue(own._output)) switch
         {
+            (false, _) when own._learn.IsGiven(parse) => own.Learn(parse, cancellation),
             (false, null) => throw new UserError("Option '--out' is required."),
             (false, { } output) => own.Answer(parse, output, cancellation),
             (true, null) when parse.GetValue(own._short) => throw new UserError("with --detach, give --short to 'results'"),
             (true, null) when SeparatorOption.Of(parse) is not null =>
                 throw new UserError("with --detach, give --separator to 'results'"),
+            (true, null) when own._learn.IsGiven(parse) => own.Learn(parse, cancellation),
             (true, null) => own.HandOver(parse, cancellation),
             _ => throw new UserError("--detach and --out contradict each other: 'results ID --out FILE' fetches the answers later"),
         });
@@ -123,6 +127,35 @@ internal sealed class SubmitCommand
         if (cluster.PageOf($"/batches/{id}") is { } page)
             Notes.Say($"its page: {page}");
         return RunExecutor.Succeeded;
+    }
+
+    private async Task<int> Learn(ParseResult parse, CancellationToken cancellation)
+    {
+        var detach = parse.GetValue(_detach);
+        var cluster = detach ? _cluster.OrLocal(parse) : _cluster.Resolve(parse);
+        var device = _device.Resolve(parse, cluster);
+        var file = parse.GetValue(_output) is not { } output ? null
+            : OutputFile.CheckUnlessPrinted(output, parse.GetValue(_prompts)) is { } path && !File.Exists(path) ? path
+            : throw new UserError($"--out {output}: with --learn, name a file that is not there yet");
+        var form = AnswerFile.FormOf(file, parse.GetValue(_short));
+        var (earlier, folder) = _learn.Resolve(parse, parse.GetValue(_model) ?? NamedModel.NewestRun(), cluster);
+        var choices = new LearningChoices(Given(_samples), _learn.Kl(parse),
+            _sampling.Resolve(parse, earlier.Earlier.Answering), Given(_sampling.Seed));
+        using var prompts = await PromptFile.Open(parse.GetValue(_prompts)!, parse.GetValue(_columns), cancellation);
+        var (batch, rows) = LearningBatch.Plan(earlier, folder, prompts, choices);
+        GraderOption.Check(batch.Recipe.Judge.Graders, cluster);
+        foreach (var line in earlier.Describe(batch.Recipe))
+            Notes.Say(line);
+        batch.Store(rows);
+        var verbose = parse.GetValue(CommandLineProgram.Verbose);
+        var code = await RunExecutor.Execute(batch.Recipe, folder, cluster, device, verbose, cancellation, detach);
+        if (file is not null && code == RunExecutor.Succeeded)
+            return await new LearnedResults(batch).Fetch(file, form, SeparatorOption.Of(parse), false, cancellation);
+        Notes.Say($"its answers: {PastedCommand.Of("results", folder.Name, "--wait", "--out", file ?? "answers.csv")}");
+        return code;
+
+        T? Given<T>(Option<T> option)
+            where T : struct => parse.GetResult(option) is { Implicit: false } ? parse.GetValue(option) : null;
     }
 
     private SubmittedModel ModelOf(ParseResult parse, IReadOnlyList<GraderRecipe> graders)

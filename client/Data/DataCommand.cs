@@ -54,7 +54,7 @@ internal static class DataCommand
         var trial = new GraderTrial(inspect);
         inspect.SetAction(async (parse, cancellation) =>
         {
-            var paths = Array.ConvertAll(parse.GetValue(data)!, LocalPaths.OfData);
+            var paths = Array.ConvertAll(parse.GetValue(data)!, PairSources.PathOf);
             using var single = paths is [var only] ? await PromptFile.Open(only, parse.GetValue(columns), cancellation) : null;
             paths = single is null ? paths : [single.Location];
             if (!trial.IsAskedFor(parse) && !(parse.GetValue(columns)?.NamesOnlyPrompts ?? paths.All(HoldsPrompts)))

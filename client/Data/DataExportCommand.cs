@@ -1,5 +1,6 @@
 using System.CommandLine;
 using SelfJudge.Answering;
+using SelfJudge.Answering.Answers;
 using SelfJudge.Answering.Models;
 using SelfJudge.Client.Outputs;
 using SelfJudge.Client.Recipes;
@@ -18,7 +19,8 @@ internal static class DataExportCommand
     {
         var source = new Argument<string>("source")
         {
-            Description = "A run (for its teacher's labels, or else its triplets), or a file or folder of preference data."
+            Description = "Preference data, a batch's id or its results file, or a run. A run gives its batch's "
+                + "tournaments, its teacher's labels, or else its triplets."
         };
         var output = new Option<string>("--out")
         {
@@ -36,9 +38,10 @@ internal static class DataExportCommand
             columns, seed };
         command.SetAction(parse =>
         {
-            var named = LocalPaths.OfData(parse.GetValue(source)!);
-            var labels = RunNames.TryFind(named) is { } run && File.Exists(run.Labels) ? new LabelBook(run) : null;
-            var from = labels is null ? Source(named) : RunNames.TryFind(named)!.Labels;
+            var named = parse.GetValue(source)!;
+            var run = RunNames.TryFind(named) is { } found && LearningBatch.Of(found) is null ? found : null;
+            var labels = run is null ? null : PairSources.LabelsOf(run);
+            var from = run is null ? PairSources.PathOf(named) : labels is null ? PairSources.TripletsOf(run) : run.Labels;
             var file = OutputFile.Check(parse.GetValue(output)!, from);
             if (!PreferenceWriter.Extensions.Any(e => file.EndsWith(e, StringComparison.Ordinal)))
                 throw new UserError($"--out {file}: give it a name that ends with {string.Join(" or ", PreferenceWriter.Extensions)}");
@@ -49,7 +52,7 @@ internal static class DataExportCommand
             var written = 0;
             IEnumerable<PreferenceExample> Pairs()
             {
-                foreach (var pair in labels?.Pairs() ?? PreferenceFiles.StreamPairs(from, parse.GetValue(seed), report,
+                foreach (var pair in labels ?? PreferenceFiles.StreamPairs(from, parse.GetValue(seed), report,
                     new DataRecipe().MaxMalformed, parse.GetValue(columns)))
                     if (pair.IsAnswer)
                         answers++;
@@ -67,14 +70,5 @@ internal static class DataExportCommand
             DataNotes.PrintSkipped(report, Console.Out);
         });
         return command;
-    }
-
-    private static string Source(string named)
-    {
-        if (RunNames.TryFind(named) is not { } run)
-            return named;
-        // A run that goes on has them in its journal.
-        return new[] { run.Triplets, run.TripletJournal }.FirstOrDefault(File.Exists)
-            ?? throw new UserError($"run {run.Name} has no triplets: it has made no preferences of its own");
     }
 }

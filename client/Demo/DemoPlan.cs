@@ -59,5 +59,5 @@ internal sealed record DemoPlan(string Model, ulong Seed, bool IsQuick, IReadOnl
     }
 
     public static bool IsOf(string setting, params string[] stages) =>
-        stages.Any(stage => setting.StartsWith($"stages.{stage}.", StringComparison.Ordinal));
+        RecipeOverride.Parse(setting).Keys is ["stages", var stage, _, ..] && stages.Contains(stage);
 }

@@ -13,7 +13,8 @@ namespace SelfJudge.Client.Jobs;
 
 /// <summary>What the console's commands do with a batch. Each returns the exit code.</summary>
 /// <param name="id">The id, its beginning, or the name of the batch's file. It becomes the whole id once the batch is found.</param>
-internal sealed class BatchCommands(ClusterAddress cluster, string id)
+/// <param name="takesNewest">Whether a file that was submitted several times means its newest batch.</param>
+internal sealed class BatchCommands(ClusterAddress cluster, string id, bool takesNewest = false)
 {
     private static readonly TimeSpan LookPeriod = TimeSpan.FromMilliseconds(250), LinePeriod = TimeSpan.FromSeconds(5);
 
@@ -87,7 +88,7 @@ internal sealed class BatchCommands(ClusterAddress cluster, string id)
         var form = batch.Endpoint is null ? AnswerFile.FormOf(path, isShort) : AnswerForm.Full;
         batch = waits ? await Follow(grains, batch, Console.Error, cancellation) : batch;
         var file = await AnswerFile.Of(path, form, grains.PromptsOf(batch), KeepsSeparator);
-        await Write(grains, batch, path, file, cancellation);
+        await Write(grains.LinesOf(batch, file), id, path, file, cancellation);
         file.Finish();
         var rest = batch.State switch
         {
@@ -103,6 +104,18 @@ internal sealed class BatchCommands(ClusterAddress cluster, string id)
         Warn(batch);
         CheckHasNotFailed(batch);
         return batch.Done < batch.Total ? RunExecutor.Cancelled : RunExecutor.Succeeded;
+    });
+
+    /// <summary>Copies the results that are done, as JSON Lines.</summary>
+    public Task<int> CopyResults(TextWriter lines) => With(async (grains, batch) =>
+    {
+        if (batch.Endpoint is not null)
+            throw new UserError($"batch {id} holds requests of OpenAI's protocol, which keep no tournaments");
+        if (batch.Done < batch.Total)
+            Notes.Say($"note: {Describe(batch)}");
+        await foreach (var result in grains.ResultsOf(batch))
+            await lines.WriteAsync(result.Lines[0] + "\n");
+        return RunExecutor.Succeeded;
     });
 
     private static string Describe(BatchStatus batch) =>
@@ -129,10 +142,11 @@ internal sealed class BatchCommands(ClusterAddress cluster, string id)
         }
     }
 
-    // What the file has already must be this batch's.
-    private async Task Write(IGrainFactory grains, BatchStatus batch, string? path, AnswerFile file, CancellationToken cancellation)
+    /// <summary>Adds a batch's lines to a file. What the file has already must be this batch's.</summary>
+    public static async Task Write(IAsyncEnumerable<string> all, string id, string? path, AnswerFile file,
+        CancellationToken cancellation)
     {
-        await using var own = grains.LinesOf(batch, file).GetAsyncEnumerator(cancellation);
+        await using var own = all.GetAsyncEnumerator(cancellation);
         var hasMore = await own.MoveNextAsync();
         foreach (var (place, line) in file.Lines(() => hasMore ? own.Current : null).Index())
             hasMore = hasMore && file.Comparable(own.Current) == file.Comparable(line) ? await own.MoveNextAsync()
@@ -162,8 +176,13 @@ internal sealed class BatchCommands(ClusterAddress cluster, string id)
     {
         var found = (await cluster.Ask(grains.AllBatches)).Where(batch => batch.Name == id
             || JobIds.BatchPrefix(id) is { } prefix && batch.Id.StartsWith(prefix, StringComparison.Ordinal)).Select(b => b.Id).ToList();
-        return found.Count > 1 ? throw new UserError($"'{id}' fits several batches: name one of {string.Join(", ", found)}")
-            : found.FirstOrDefault(id);
+        if (found.Count > 1 && JobIds.BatchPrefix(id) is not null)
+            throw new UserError($"'{id}' fits several batches: name one of {string.Join(", ", found)}");
+        if (found.Count > 1 && !takesNewest)
+            throw new UserError($"'{id}' fits several batches, the newest first: name one of {string.Join(", ", found)}");
+        if (found.Count > 1)
+            Notes.Say($"note: '{id}' fits several batches; the newest is {found[0]}");
+        return found.FirstOrDefault(id);
     }
 
     private async Task<BatchStatus> Find(IGrainFactory grains) => await cluster.Ask(() => grains.FindBatch(id))

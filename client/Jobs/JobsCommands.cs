@@ -1,6 +1,7 @@
 using System.CommandLine;
 using SelfJudge.Abstractions;
 using SelfJudge.Answering;
+using SelfJudge.Answering.Answers;
 using SelfJudge.Client.Outputs;
 using SelfJudge.Client.Sessions;
 using SelfJudge.Client.SharedOptions;
@@ -20,7 +21,7 @@ internal static class JobsCommands
         cluster.AddTo(command);
         command.SetAction(async (parse, _) =>
         {
-            var called = cluster.Resolve(parse) ?? (LocalCluster.State is null ? null : cluster.OrLocal(parse));
+            var called = cluster.OrLocalIfUp(parse);
             var rows = called is null ? [] : await RowsOf(called);
             foreach (var run in await RunList.OfThisMachine(except: rows.Select(row => row.Id)))
                 rows.Add(new JobRow(run.Id, JobKind.Run, run.Row.Run, run.Row.State,
@@ -50,10 +51,19 @@ internal static class JobsCommands
         var isShort = CommonOptions.Short();
         var wait = new Option<bool>("--wait") { Description = "Wait until the batch has ended. Exit code 3 then means it was cancelled." };
         var command = new Command("results", "Fetch the answers of a batch, as far as they are done. The exit code is 3 while some are "
-            + "missing, and 1 if the batch has failed.") { batch, output, isShort, wait };
+            + "missing, and 1 if the batch has failed.") { batch, output, isShort, wait, SeparatorOption.Create() };
         cluster.AddTo(command);
-        command.SetAction((parse, cancellation) => new BatchCommands(cluster.OrLocal(parse), parse.GetValue(batch)!)
-            .Fetch(OutputFile.CheckUnlessPrinted(parse.GetValue(output)!), parse.GetValue(isShort), parse.GetValue(wait), cancellation));
+        command.SetAction(async (parse, cancellation) =>
+        {
+            var named = parse.GetValue(batch)!;
+            var path = OutputFile.CheckUnlessPrinted(parse.GetValue(output)!);
+            var separator = SeparatorOption.Of(parse);
+            if (await LearnedResults.Find(named, () => cluster.OrLocalIfUp(parse)) is { } learning)
+                return await new LearnedResults(learning).Fetch(path, AnswerFile.FormOf(path, parse.GetValue(isShort)),
+                    separator, parse.GetValue(wait), cancellation);
+            return await new BatchCommands(cluster.OrLocal(parse), named, takesNewest: true) { KeepsSeparator = separator }
+                .Fetch(path, parse.GetValue(isShort), parse.GetValue(wait), cancellation);
+        });
         return command;
     }
 
@@ -68,7 +78,7 @@ internal static class JobsCommands
     }
 
     private static Argument<string> BatchArgument() =>
-        new("batch") { Description = "The id that 'submit --detach' printed, its beginning, or the name of the prompts' file." };
+        new("batch") { Description = "A batch's id, its beginning, the name of the prompts' file, or the run of --learn." };
 
     private static string[] CellsOf(JobRow row) =>
     [

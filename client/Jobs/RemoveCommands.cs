@@ -1,13 +1,14 @@
 using System.CommandLine;
 using SelfJudge.Answering.Models;
 using SelfJudge.Runs.Folders;
+using SelfJudge.Runs.Teaching;
 
 namespace SelfJudge.Client.Jobs;
 
 /// <summary><c>runs delete</c> and <c>runs prune</c>.</summary>
 internal static class RemoveCommands
 {
-    public static Command Delete() => Create("delete", "Delete runs and their models. Files that you added to their folders stay.", false);
+    public static Command Delete() => Create("delete", "Delete runs and their models. Your own files and labels stay.", false);
 
     public static Command Prune() =>
         Create("prune", "Remove the checkpoints, samples and earlier models of finished runs. The final model, figures and report stay.",
@@ -25,6 +26,8 @@ internal static class RemoveCommands
                 .Select(run => (run, new RunRemoval(run, keepsResult))).ToList())
             {
                 var megabytes = removal.Bytes / 1e6;
+                if (!parse.GetValue(dryRun) && !keepsResult && KeptLabels.Save(run) is { } kept)
+                    Console.WriteLine($"{run.Name}: {kept}");
                 if (!parse.GetValue(dryRun))
                     removal.Remove();
                 Console.WriteLine($"{run.Name}: {(parse.GetValue(dryRun) ? "would free" : "freed")} {megabytes:#,0.0} MB");

@@ -93,6 +93,7 @@ internal static class RunsCommands
         Say(folder.Name, state == RunSummary.InCluster ? await RunList.AskCluster(folder) : state,
             summary.Stage.Length == 0 ? ", before its first step" : $", {summary.Stage} {summary.Position}",
             File.Exists(folder.Result) ? new Dictionary<string, double>() : summary.Figures);
+        LineageView.Print(folder);
         if (File.Exists(folder.Result))
             ResultView.Print(RunResult.Load(folder.Result), folder.Path, folder.Report);
         else

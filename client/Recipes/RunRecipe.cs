@@ -1,6 +1,7 @@
 using SelfJudge.Answering;
 using SelfJudge.Answering.Graders;
 using SelfJudge.Answering.Models;
+using SelfJudge.Client.Data;
 using SelfJudge.Modeling.Checkpoints;
 using SelfJudge.Preferences.Data;
 using SelfJudge.Preferences.Recipes;
@@ -27,11 +28,18 @@ internal static class RunRecipe
     public static (Recipe Recipe, FileTrainingData? Data) Load(string path, string? model, IReadOnlyList<string> data,
         IReadOnlyList<string> judgeTemplates, IEnumerable<string> settings, TextWriter? output = null)
     {
-        output ??= Console.Out;
         data = FindData(data);
         foreach (var template in judgeTemplates)
             _ = NamedTemplates.ParseJudgeTemplate(template, "--judge-template");
-        var recipe = Resolve(Read(path, model, data, judgeTemplates, settings), isPlan: false);
+        var loaded = Checked(Read(path, model, data, judgeTemplates, settings), output ?? Console.Out);
+        WorldRecipes.WarnOfOwnModel(path, loaded.Recipe);
+        return loaded;
+    }
+
+    /// <summary>The same for a recipe that has been read.</summary>
+    public static (Recipe Recipe, FileTrainingData? Data) Checked(Recipe recipe, TextWriter output)
+    {
+        recipe = Resolve(recipe, isPlan: false);
         var folder = recipe.Model.Path;
         if (recipe.Evaluation is { Judge: { } judge } evaluation && JudgeRef.Parse(judge, recipe) is JudgeRef.Folder elsewhere)
         {
@@ -57,7 +65,7 @@ internal static class RunRecipe
             CheckWorld(recipe.Data, used);
         }
         DataNotes.Print(recipe, read, folder, output);
-        WorldRecipes.WarnOfOwnModel(path, recipe);
+        TaughtJudge.NoteIfDropped(recipe);
         return (recipe.Stages.All(s => s.Epochs == 0) ? recipe
             : EpochSteps.Resolve(recipe, read ?? RecipeData.Load(recipe.Data, recipe.Seed)), read);
     }
@@ -94,7 +102,7 @@ internal static class RunRecipe
     /// <summary>Tells the user what is odd in a recipe.</summary>
     public static void Warn(string warning) => Notes.Say($"warning: {warning}");
 
-    private static List<string> FindData(IReadOnlyList<string> data) => [.. data.Select(LocalPaths.OfData)
+    public static List<string> FindData(IReadOnlyList<string> data) => [.. data.Select(PairSources.PathOf)
         .Select(path => Path.Exists(path) ? path : throw new UserError($"--data: there is no {Path.GetFullPath(path)}"))];
 
     // A model of one built-in world has no word for most of another.
@@ -120,6 +128,8 @@ internal static class RunRecipe
     // Names become what they mean, paths absolute.
     private static Recipe Resolve(Recipe recipe, bool isPlan)
     {
+        if (recipe.Batch is not null)
+            throw new UserError("batch: this recipe is that of a learning batch, which 'submit --learn' starts");
         var folder = recipe.Model.Path is { } named ? ModelFolderOf(LocalPaths.OfModel(named, withWeights: !isPlan)) : null;
         // What cannot be read is said here, before there is a run; a configuration is enough to plan one.
         if (folder is not null)
@@ -139,6 +149,7 @@ internal static class RunRecipe
         recipe = recipe with
         {
             Model = recipe.Model with { Path = folder, DialogueTemplate = DialogueTemplate.Absolute(template) },
+            Continues = recipe.Continues is { } earlier ? earlier with { Run = RunNames.Find(earlier.Run).Path } : null,
             Data = recipe.Data with
             {
                 Pairs = There(recipe.Data.Pairs, "data.pairs"),
@@ -154,6 +165,7 @@ internal static class RunRecipe
                 Templates = TemplatesOf(recipe.Judge.Templates),
                 Probe = recipe.Judge.Probe with
                 {
+                    From = Existing(recipe.Judge.Probe.From, "judge.probe.from"),
                     Reader = recipe.Judge.Probe.Reader is { } reader
                         ? ModelFolderOf(LocalPaths.OfModel(reader, withWeights: !isPlan), "judge.probe.reader") : null,
                 },
@@ -193,7 +205,8 @@ internal static class RunRecipe
             }
     }
 
-    private static IEnumerable<string> Named(string? model, IReadOnlyList<string> data, IReadOnlyList<string> judgeTemplates)
+    /// <summary>The settings that options stand for.</summary>
+    public static IEnumerable<string> Named(string? model, IReadOnlyList<string> data, IReadOnlyList<string> judgeTemplates)
     {
         if (model is not null)
             yield return $"model.path={Scalar(model)}";
@@ -241,7 +254,7 @@ internal static class RunRecipe
         }
         if (AdapterFolder.IsAdapter(folder))
             throw new UserError($"{key}: {folder} is an adapter, and a run starts from whole weights; merge it first: convert --model "
-                + $"{named} --merge --out DIR");
+                + $"{named} --merge --out DIR" + (folder == named ? "" : $"; or continue it: align --model {named}"));
         return Existing(folder, key)!;
     }
 

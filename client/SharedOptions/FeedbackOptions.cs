@@ -46,7 +46,8 @@ internal sealed class FeedbackOptions
             throw new UserError($"--grader and --teacher are both called {twice}: write NAME= before one of them");
         List<string> settings = all.Count > 0 ? [GraderSpec.Setting(all)] : [];
         // Settings of the teacher make sense only once it is there.
-        var recipe = read([.. settings, .. own.Where(setting => !setting.Split('=')[0].Contains(".teacher.", StringComparison.Ordinal))]);
+        var others = new RecipeOverrides(own).Given.Where(setting => !setting.IsWithin("stages.*.teacher.*"));
+        var recipe = read([.. settings, .. others.Select(setting => setting.Setting)]);
         if (Kl(parse) is { } kl)
             settings.AddRange(Bounded(recipe, kl));
         if (!HasGraders(parse) && !HasTeacher(parse))

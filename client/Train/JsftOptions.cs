@@ -62,7 +62,7 @@ internal sealed class JsftOptions
         if (loaded.Stages.FirstOrDefault(s => s.Spec.Data != StepData.Examples) is { } other)
             throw new UserError($"{PathOf(recipe)}: stage '{other.Name}' is not supervised fine-tuning; run this recipe with: train "
                 + $"--recipe {PathOf(recipe)}");
-        var isCounted = recipe is not null || given.Any(s => s.Split('=')[0].EndsWith(".steps", StringComparison.Ordinal));
+        var isCounted = recipe is not null || new RecipeOverrides(given).Has("stages.*.steps");
         if (data is null || isCounted && parse.GetValue(_epochs) is null)
             return loaded;
         return loaded with { Stages = [.. loaded.Stages.Select(s => s with { Steps = Steps(s, data, parse.GetValue(_epochs) ?? 1) })] };

@@ -18,10 +18,13 @@ internal static class RunEnding
         var headline = Headline.Of(result);
         var relative = Path.GetRelativePath(".", folder.Path);
         var run = relative[0] is '.' or '-' ? folder.Path : relative;
-        var canChat = RecipeFile.ParseOfRun(result.Recipe, "recipe").Stages[^1].Spec.Name != "rm";
+        var recipe = RecipeFile.ParseOfRun(result.Recipe, "recipe");
+        var canChat = recipe.Stages[^1].Spec.Name != "rm";
         string?[] lines =
         [
             "",
+            recipe.Batch is not { } batch ? null : $"{folder.Name} answered {Amounts.Count(batch.Prompts, "prompt")} of "
+                + $"{batch.Name}, and trained on {result.Triplets.Trained:N0} of their triplets.",
             headline.Outcome,
             headline.IsJudgeDoubtful ? $"warning: {headline.Judge}" : headline.Judge ?? TaughtJudge(result),
             RunHealth.Advice(result) is { } advice ? $"warning: {advice}" : null,

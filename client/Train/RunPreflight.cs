@@ -20,7 +20,7 @@ internal static partial class RunPreflight
     public static void NoteRevision(string named, IEnumerable<string> settings)
     {
         var why = File.Exists(named) ? "as the recipe names none" : "the rules of this built-in recipe";
-        if (named != "smoke" && !settings.Any(RevisionKey().IsMatch)
+        if (named != "smoke" && !new RecipeOverrides(settings).Has("revision")
             && !RevisionKey().IsMatch(File.ReadAllText(ShippedRecipes.Named(named))))
             Console.Out.WriteWrapped($"revision {Revisions.Second}, {why}: --set revision={Revisions.First} repeats a result "
                 + $"of version 0.1.0, revision={Revisions.Latest} takes the newest rules");

@@ -151,6 +151,13 @@ public sealed record ShownPrompt([property: Id(0)] IReadOnlyList<Completion> Com
     /// <summary>The prompt as the policy saw it.</summary>
     [Id(2)]
     public int[] PromptIds { get; init; } = [];
+
+    [Id(3)]
+    internal PromptSpan[]? Timeline { get; init; }
+
+    /// <summary>Each completion's score, if graders judged them.</summary>
+    [Id(4)]
+    internal List<double?>? Scores { get; init; }
 }
 
 /// <summary>The result of playing a prompt.</summary>

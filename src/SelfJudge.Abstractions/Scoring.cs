@@ -35,6 +35,14 @@ internal sealed record Scoring([property: Id(0)] Scorer Scorer)
     /// <summary>The id of the reference on the policy's host.</summary>
     [Id(7)]
     public string Reference { get; init; } = "";
+
+    /// <summary>Only so many tokens of each sample are learned and count toward the distance; null for all.</summary>
+    [Id(8)]
+    public int? LearnedTokens { get; init; }
+
+    /// <summary>A sample with only the tokens that are learned. Its text stays whole, as the judge read it.</summary>
+    public Completion Learned(Completion sample) => LearnedTokens is { } most && sample.Ids.Length > most
+        ? sample with { Ids = sample.Ids[..most], LogProbs = sample.LogProbs[..most] } : sample;
 }
 
 /// <summary>A completion with its judge's grade, and the score that decides its matches, which includes any prior.</summary>

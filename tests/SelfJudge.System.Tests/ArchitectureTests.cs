@@ -57,17 +57,22 @@ public sealed partial class ArchitectureTests
         Assert.True(circle is null, $"a circle of folders: {string.Join(" -> ", circle ?? [])}");
     }
 
-    // Another judge that learns would have to be added wherever the probe is named.
+    // A step is the same under every kind of judge.
     [Fact]
     public void In_a_training_step_only_the_stages_judge_knows_the_probe()
     {
         string[] folders = ["SelfJudge.Runs/Stages", "SelfJudge.Grains/Prompts", "SelfJudge.Grains/Training"];
-        Assert.Equal(["StageJudge.cs"],
+        Assert.Equal(["ProbePairs.cs", "StageJudge.cs"],
             from folder in folders
             from file in Directory.GetFiles(Path.Combine(Sources, folder), "*.cs", SearchOption.AllDirectories)
             where Regex.IsMatch(CommentOrText().Replace(File.ReadAllText(file), ""), @"\bProbe(Learner|Judge|Reader|File|Head)?\b")
+            orderby file
             select Path.GetFileName(file));
     }
+
+    [Fact]
+    public void Revisions_are_compared_in_one_file() => Assert.Equal(["RevisionRules.cs"],
+        AllFiles().Where(file => Regex.IsMatch(File.ReadAllText(file), @" ([<>]=?|[!=]=) Revisions\.")).Select(Path.GetFileName));
 
     [Fact]
     public void A_file_can_be_read_in_one_go() =>

@@ -153,7 +153,7 @@ internal sealed partial class AnswerFile(string? path, AnswerForm form, IReadOnl
     private static string FirstJsonLine(string? path) =>
         File.Exists(path) && TextRows.HoldsJson(path) ? File.ReadLines(path).First() : "";
 
-    private static string Free(string name, IReadOnlyList<string> taken) =>
+    public static string Free(string name, IReadOnlyList<string> taken) =>
         taken.Contains(name, StringComparer.OrdinalIgnoreCase) ? Free($"model_{name}", taken) : name;
 
     private static string Json<T>(T value) => JsonSerializer.Serialize(value, PromptResult.Json);

@@ -48,6 +48,14 @@ internal sealed record PromptResult(int Index, string Job, IReadOnlyList<PromptT
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool PromptCut { get; init; }
 
+    /// <summary>In a learning batch, how many of its updates the policy had when it wrote the answer.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? PolicyVersion { get; init; }
+
+    /// <summary>In a learning batch, the trainer's step that got the prompt's triplets.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? Step { get; init; }
+
     /// <summary>Why the prompt has no answer. It then has no completions, and its winner is -1.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Error { get; init; }

@@ -111,7 +111,7 @@ internal static class NamedModel
         IReadOnlyList<ModelReference> Chain(string? stage) =>
             [.. RunModels.Chain($"submit/{folder.Path}", recipe, folder, stage).Select(m => m with { Date = null })];
         return new SubmittedModel(output, Chain(result?.Name),
-            judgeTemplate is null ? TaughtForms.OfResult(recipe, result, output) : [judgeTemplate], recipe.Sampling)
+            judgeTemplate is null ? TaughtForms.OfResult(recipe, result, output) : [judgeTemplate], recipe.Answering)
         {
             Prior = recipe.Evaluation?.Prior ?? new(),
             Reference = Chain(result?.From),

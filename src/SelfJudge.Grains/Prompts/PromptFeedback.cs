@@ -46,7 +46,12 @@ internal sealed class PromptFeedback(IGrainFactory grains, string key, PromptReq
                 : [.. sampled.Completions.Select((c, i) =>
                     new ScoredCompletion(sampled.PromptIds, c, grades[i].Values.Average(), scores[i]))],
         };
-        return Scores.OfGraders is { } graders ? compared.With(graders, sampled) : compared;
+        compared = Scores.OfGraders is { } graders ? compared.With(graders, sampled) : compared;
+        return request.Scoring is not { LearnedTokens: not null } scoring ? compared : compared with
+        {
+            Triplets = [.. compared.Triplets.Select(t =>
+                t with { Chosen = scoring.Learned(t.Chosen), Rejected = scoring.Learned(t.Rejected) })],
+        };
     }
 
     private Task<ComparedCompletions> Compare(IReadOnlyList<double>? priors) => request.Feedback switch

@@ -155,8 +155,12 @@ public sealed partial class PromptGrain(PromptGrainOptions options, Serializer s
                 Scored = compared.Scored,
                 Openings = request.Scoring?.WatchesRelevance != true ? null
                     : [.. sampled.Completions.Select(c => Degeneration.Opening(c.JudgedText()))],
-                Shown = request.Index < training.ShownPrompts
-                    ? new ShownPrompt(sampled.Completions, played) { PromptIds = sampled.PromptIds } : null,
+                Shown = request.Index >= training.ShownPrompts ? null : new ShownPrompt(sampled.Completions, played)
+                {
+                    PromptIds = sampled.PromptIds,
+                    Timeline = timeline,
+                    Scores = compared.Scores?.Totals.ToList(),
+                },
             };
             var delivery = _unacknowledged[(training.Epoch, training.Step)] = new Delivery(batch);
             var again = new GrainTimerCreationOptions(options.ResendAfter, options.ResendAfter) { Interleave = true, KeepAlive = true };

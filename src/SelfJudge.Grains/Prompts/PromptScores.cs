@@ -23,6 +23,10 @@ internal sealed class PromptScores(IGrainFactory grains, PromptRequest request, 
     // The sampled ids are then not what the judge reads.
     public bool HasThoughts => sampled.Completions.Any(c => c.Answer is not null);
 
+    private bool IsLearnedWhole => !sampled.Completions.Any(c => c.Ids.Length > _scoring.LearnedTokens);
+
+    private IEnumerable<Completion> Learned => sampled.Completions.Select(_scoring.Learned);
+
     private Candidates WithIds => candidates with { Ids = new SampledIds(sampled.PromptIds, [.. sampled.Completions.Select(c => c.Ids)]) };
 
     /// <summary>A grade for each sample; null if the judge only compares.</summary>
@@ -36,7 +40,7 @@ internal sealed class PromptScores(IGrainFactory grains, PromptRequest request, 
         if (grades is null || !_scoring.MeasuresKl)
             return grades;
         var reference = await ReferenceLogProbs([.. grades.Zip(watched!, (own, other) => own.LogProb ?? other.LogProb).OfType<double>()]);
-        Figures[KlControl.Kl] = sampled.Completions.Zip(reference, (c, logProb) => c.LogProbs.Sum(p => (double)p) - logProb).Average();
+        Figures[KlControl.Kl] = Learned.Zip(reference, (c, logProb) => c.LogProbs.Sum(p => (double)p) - logProb).Average();
         if (OfGraders is null)
             Figures[KlControl.Score] = grades.Average(grade => grade.Values.Average());
         return [.. grades.Zip(reference, (grade, logProb) => grade with { LogProb = logProb })];
@@ -67,15 +71,16 @@ internal sealed class PromptScores(IGrainFactory grains, PromptRequest request, 
     }
 
     private async Task<IReadOnlyList<Grade>> Ask(RemoteJudge judge, string purpose, bool readsLogProbs) =>
-        (await judge.Compare(readsLogProbs && !HasThoughts ? WithIds : candidates, [], request.Cohort?.For(purpose), cancellation)).Grades
+        (await judge.Compare(readsLogProbs && !HasThoughts && IsLearnedWhole ? WithIds : candidates, [],
+            request.Cohort?.For(purpose), cancellation)).Grades
         ?? throw new InvalidOperationException($"the judge {request.JudgeModel} is said to give scores, and gave none");
 
     private async Task<List<double>> ReferenceLogProbs(List<double> known)
     {
-        if (known.Count == sampled.Completions.Count)
+        if (IsLearnedWhole && known.Count == sampled.Completions.Count)
             return known;
         var asked = new LogProbsRequest(_scoring.Reference,
-            [.. sampled.Completions.Select(c => new GivenResponse([], "", new ResponseIds(sampled.PromptIds, c.Ids)))], Verbatim: true);
+            [.. Learned.Select(c => new GivenResponse([], "", new ResponseIds(sampled.PromptIds, c.Ids)))], Verbatim: true);
         var read = await grains.GetGrain<IPolicyReplicaGrain>(request.PolicyHost).LogProbs(asked, cancellation);
         return [.. read.Responses.Select(response => response.LogProb)];
     }

@@ -30,7 +30,7 @@ internal sealed class EvaluationHosts(string runId, RunRequest request, Recipe r
         foreach (var stage in wanted)
             own.Add(await trainer.EnsureLoaded(request, stage));
         _others ??= recipe.Rollout.Shards == 1 ? []
-            : [.. (await grains.GetGrain<IModelHostsGrain>(0).List()).Where(h => h != own[0].Host).Take(recipe.Rollout.Shards - 1)];
+            : [.. (await grains.GetGrain<IModelHostsGrain>(0).List()).Where(h => h != own[0].Host).Take(recipe.Rollout.MostHosts - 1)];
         var loaded = await Task.WhenAll(_others.ToList().Select(LoadOn));
         return [(own[0].Host, [.. own.Select(m => m.Id)]), .. loaded.Where(h => h.Models.Count > 0)];
 

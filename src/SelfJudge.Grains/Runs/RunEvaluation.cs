@@ -11,6 +11,7 @@ using SelfJudge.Preferences.Recipes;
 using SelfJudge.Preferences.Sampling;
 using SelfJudge.Preferences.Templates;
 using SelfJudge.Preferences.Tournaments;
+using SelfJudge.Runs.Continuing;
 using SelfJudge.Runs.Evaluation;
 using SelfJudge.Runs.Folders;
 using SelfJudge.Runs.Judging;
@@ -31,7 +32,8 @@ internal sealed class RunEvaluation(string runId, RunRequest request, Recipe rec
 
     private IReadOnlyList<IReadOnlyList<Turn>> Prompts => _scores.Prompts;
 
-    private Shards Shards => new(recipe.Rollout.Shards, Prompts.Count);
+    // It follows the hosts of the model that was loaded last.
+    private Shards Shards { get; set; }
 
     // A stage that was skipped has nothing of its own to show.
     private IEnumerable<StageRecipe> Evaluated =>
@@ -48,6 +50,7 @@ internal sealed class RunEvaluation(string runId, RunRequest request, Recipe rec
         try
         {
             await Answer();
+            await CompleteLineage();
         }
         finally
         {
@@ -66,6 +69,9 @@ internal sealed class RunEvaluation(string runId, RunRequest request, Recipe rec
         if (_scores.IsShownOnly || recipe.Evaluation is { } evaluation
             && (evaluation.Baseline == EvaluationRecipe.Start || evaluation.Rejection.Contains(EvaluationRecipe.Start) || HasStartAsRival))
             await Evaluate(EvaluationRecipe.Start);
+        foreach (var name in (recipe.Continues?.Stages ?? []).Select(stage => stage.Name))
+            if (name == recipe.Evaluation?.Baseline || recipe.Evaluation?.Rejection.Contains(name) == true)
+                await Evaluate(name);
         foreach (var stage in Evaluated)
             await Evaluate(stage.Name);
         if (_scores.Bracket is null && recipe.Data.WorldPairs == 0 && Evaluated.LastOrDefault() is { } last
@@ -92,6 +98,26 @@ internal sealed class RunEvaluation(string runId, RunRequest request, Recipe rec
         }
     }
 
+    // Every run of a line answers the same prompts from the same seeds. The second run also answers for the first.
+    private async Task CompleteLineage()
+    {
+        if (Lineage.Find(folder) is not { } line)
+            return;
+        if (line.Earlier is [{ Answers: [] } first])
+            line = line with { Earlier = [first with { Answers = await AnswersOf(recipe.Continues!.Policy) }] };
+        var answers = await AnswersOf(recipe.Stages[^1].Name);
+        await Task.Run(() => (line with { Own = new RunFigures(folder, recipe).Entry(answers) }).Write(folder));
+
+        async Task<string[]> AnswersOf(string stage)
+        {
+            var model = await grains.GetGrain<ITrainerGrain>(runId).EnsureLoaded(request, stage);
+            var replica = grains.GetGrain<IPolicyReplicaGrain>(model.Host);
+            var sampled = await Task.WhenAll(line.Prompts.Select((prompt, i) => replica.Sample(
+                new SampleRequest(model.Id, [new Turn(Role.User, prompt)], [(ulong)i], recipe.Sampling, null), default)));
+            return [.. sampled.Select(response => response.Completions[0].Text)];
+        }
+    }
+
     // If no policy of the run answers by tournament, this plays one prompt's tournament for the report.
     private async Task ShowBracket(string stage)
     {
@@ -112,11 +138,12 @@ internal sealed class RunEvaluation(string runId, RunRequest request, Recipe rec
     {
         var prior = recipe.Evaluation?.Prior ?? new MatchPrior();
         var reference = prior is { IsUsed: true, Of: PriorModel.Reference } && StageOf(stage) is { } trained
-            ? recipe.Stages.Single(s => s.Name == trained).From : StageOf(stage);
+            ? recipe.StageNamed(trained).From : StageOf(stage);
         var loaded = await _hosts.Load(StageOf(stage), reference);
+        Shards = new(recipe.Rollout.ShardsOn(loaded.Count), Math.Max(1, Prompts.Count));
         foreach (var (host, _) in loaded)
             _log.Samples("evaluation", host);
-        var made = recipe.Stages.FirstOrDefault(s => s.Name == stage);
+        var made = recipe.AllStages.FirstOrDefault(s => s.Name == stage);
         var probe = recipe.ProbeReader is null ? null : ProbeFile.Find(made is null ? folder.Path : folder.OutputOf(recipe, made));
         var reader = probe is null ? null : await RunComparison.Load(recipe.ProbeReader!, StageOf(stage), runId, request, grains);
         return [.. loaded.Select(h =>
@@ -173,7 +200,7 @@ internal sealed class RunEvaluation(string runId, RunRequest request, Recipe rec
         }, CancellationToken.None);
 
     private IReadOnlyList<string> Templates(string stage) =>
-        stage == EvaluationRecipe.Start ? recipe.Judge.Templates : recipe.TemplatesOf(recipe.Stages.Single(s => s.Name == stage));
+        stage == EvaluationRecipe.Start ? recipe.Judge.Templates : recipe.TemplatesOf(recipe.StageNamed(stage));
 
     /// <summary>A policy on a host. Its judge is itself, or its probe's reader.</summary>
     private sealed record EvaluatedModel(string Host, string Id, PriorRequest? Prior, LoadedModel Judge, Probe? Probe);

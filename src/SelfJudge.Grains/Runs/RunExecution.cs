@@ -7,6 +7,7 @@ using SelfJudge.Preferences.Data;
 using SelfJudge.Preferences.Evaluation;
 using SelfJudge.Preferences.Methods;
 using SelfJudge.Preferences.Recipes;
+using SelfJudge.Runs.Continuing;
 using SelfJudge.Runs.Folders;
 using SelfJudge.Runs.Graders;
 using SelfJudge.Runs.Judging;
@@ -125,7 +126,7 @@ internal sealed class RunExecution(string runId, RunRequest request, Recipe reci
         _progress.Continue(FinishedStages.Read(_folder, recipe));
         var remaining = recipe.Stages.Skip(_progress.Finished.Count).ToList();
         _progress.Enter(remaining.FirstOrDefault());
-        var data = await catalog.Get(runId, DataRecord.AsBegun(_folder, recipe));
+        var data = await catalog.Get(runId, DataRecord.AsBegun(_folder, recipe), _folder);
         if (recipe.Stages.FirstOrDefault(s => s.Steps == 0) is { } open)
             throw new RecipeException(
                 $"stage {open.Name} has epochs but no steps: a run is started with the steps that its data makes of them");
@@ -134,7 +135,7 @@ internal sealed class RunExecution(string runId, RunRequest request, Recipe reci
         foreach (var note in DataFit.Steps(recipe, data))
             warn(note.Text);
         await RunJudges.Check(recipe, remaining, data, Kinds);
-        if (!await PlaceTrainer())
+        if (!await TakeOver(data) || !await PlaceTrainer())
         {
             IsCancelled = true;
             return;
@@ -156,6 +157,17 @@ internal sealed class RunExecution(string runId, RunRequest request, Recipe reci
         await TripletLog.FinishAsync(_folder);
         await new RunEvaluation(runId, request, recipe, _folder, _progress.Finished, data, grains, _progress.Evaluating,
             _progress.Warnings.Add).Run(Kinds, () => _progress.Seconds);
+    }
+
+    // Returns false if the run was cancelled.
+    private async Task<bool> TakeOver(TrainingData data)
+    {
+        var takeover = new Takeover(_folder, recipe);
+        while (!IsToEnd && takeover.Awaited is { } run && (Awaited = await EarlierRunWait.Reason(run, grains)) is not null)
+            await Task.Delay(Pause, time);
+        if (!IsToEnd)
+            await Task.Run(() => takeover.Copy(data));
+        return !IsToEnd;
     }
 
     // Places the trainer, which writes into the run's folder: on this silo if it has a model host, and otherwise on one that sees the
@@ -251,7 +263,8 @@ internal sealed class RunExecution(string runId, RunRequest request, Recipe reci
         // would wait in vain for their places in cohorts.
         var lost = silos?.Lost(abandon.Token) ?? _abandoned.Task;
         var hosts = new StageHosts(runId, new StageAssignment(request, stage.Name), opening,
-            Math.Max(recipe.Rollout.Shards, stage.Optimizer.Shards), grains, time, _progress.Warnings.Add);
+            Math.Max(Math.Min(recipe.Rollout.MostHosts, stage.Prompts), stage.Optimizer.Shards),
+            grains, time, _progress.Warnings.Add);
         var prompts = new StepPrompts(runId, recipe, stage, data, opening, hosts, _hosts, grains, time);
         var person = stage.Teacher is not { IsPerson: true } ? null : new LabelWait(runId, _folder, stage, time, what => Awaited = what,
             recipe.IsProbed(stage) ? step => grains.GetGrain<IStageJudgeGrain>(runId).AwaitsLabels(step, opening.Epoch) : null);
@@ -270,7 +283,7 @@ internal sealed class RunExecution(string runId, RunRequest request, Recipe reci
                 if (person is not null)
                     _progress.BeginSteps();
                 playing ??= prompts.Play(step, version, abandon.Token);
-                var beginning = BeginStep(step, stage.Prompts, hosts, playing, abandon.Token);
+                var beginning = BeginStep(step, recipe.PromptsAt(stage, step), hosts, playing, abandon.Token);
                 await await Follow(Task.WhenAny(FirstFailure.OrAll([playing, beginning]), lost, _abandoned.Task));
                 version = (await beginning).PolicyVersion;
                 foreach (var (name, failure) in (await beginning).Others)

@@ -29,8 +29,8 @@ internal sealed class StepPrompts(string runId, Recipe recipe, StageRecipe stage
         var seed = Seeds.Derive(Seeds.Derive(recipe.Seed, $"{stage.Name}/rollout"), step);
         var training = new TripletRequest(runId, stage.Name, opening.Epoch, step, stage.Triplets, version,
             stage.Spec.IsOnPolicy ? stage.MaxStaleness : null, recipe.Judge.RequireAgreement)
-        { ShownPrompts = BracketLog.PromptsOf(stage, step) };
-        var shards = new Shards(recipe.Rollout.Shards, stage.Prompts);
+        { ShownPrompts = TournamentLog.PromptsOf(recipe, stage, step) };
+        var shards = new Shards(recipe.Rollout.ShardsOn(hosts.Others.Count + 1), recipe.PromptsAt(stage, step));
         await FirstFailure.OrAll(Enumerable.Range(0, shards.Count).Select(PlayShard));
 
         async Task PlayShard(int shard)
@@ -55,7 +55,7 @@ internal sealed class StepPrompts(string runId, Recipe recipe, StageRecipe stage
             JudgeModel = JudgeOn(host),
             JudgeTemplates = recipe.TemplatesOf(stage),
             Samples = stage.Samples,
-            Sampling = recipe.Sampling,
+            Sampling = recipe.Sampling with { MaxNewTokens = recipe.Batch?.MaxNewTokens ?? recipe.Sampling.MaxNewTokens },
             Seed = Seeds.Derive(seed, index),
             Cohort = cohort,
             Training = training,

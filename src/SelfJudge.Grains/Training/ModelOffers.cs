@@ -3,6 +3,7 @@ using SelfJudge.Preferences.Recipes;
 using SelfJudge.Runs.Folders;
 using SelfJudge.Runs.Judging;
 using SelfJudge.Runs.Models;
+using SelfJudge.Runs.Stages;
 
 namespace SelfJudge.Grains.Training;
 
@@ -18,7 +19,9 @@ internal sealed class ModelOffers
         var folder = new RunFolder(stage.Run.Folder);
         var of = recipe.Stages.Single(s => s.Name == stage.Stage);
         var judge = JudgeCatalog.Of(recipe.JudgeOf(of), id, recipe, folder, policy: RunModels.IdOf(id, of.Name));
-        return new StageModels(await Offer(stage.Run, of.From, id), judge.Id, await Offer(judge.Models, recipe));
+        var inherited = StageSpec.InheritedPolicy(recipe, of) is { } policy ? await Offer(stage.Run, policy, id) : [];
+        return new StageModels([.. inherited, .. await Offer(stage.Run, of.From, id)],
+            judge.Id, await Offer(judge.Models, recipe));
     }
 
     /// <summary>Offers the model that a stage has left; null stands for the one that the run starts from.</summary>

@@ -108,7 +108,7 @@ public abstract partial record JudgeRef
         named == Oracle.Word ? new Oracle()
         : named == Policy.Word ? new Policy()
         : named == Start.Word ? new Start()
-        : recipe.Stages.Any(s => s.Name == named) ? new Stage(named)
+        : recipe.AllStages.Any(s => s.Name == named) ? new Stage(named)
         : recipe.Judge.EndpointOf(named) is { } endpoint ? new Endpoint(endpoint)
         : recipe.Judge.GradersOf(named) is { } graders ? graders.Judge
         : IsPath(named) && !IsAddress(named) ? new Folder(named)

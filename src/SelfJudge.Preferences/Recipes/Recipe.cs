@@ -19,6 +19,7 @@ public sealed record Recipe
 
     [Setting("The version of the training rules. Revision 3 turns on the negatives, stop_on_drift and share_passes of stages, and hides "
         + "thoughts from judges. Revision 4 adds two signs of drift, and teaches answers in the form of their prompts. "
+        + "Revision 5 holds a stage at its distance, samples on all hosts, and lets labels overrule a probe's rules. "
         + "A stored run without this key has revision 1 and keeps it. The change log lists all differences.",
         AtLeast = Revisions.First, AtMost = Revisions.Latest)]
     public int Revision { get; init; } = Revisions.Second;
@@ -32,11 +33,21 @@ public sealed record Recipe
     [Setting("The model that the first stages start from.")]
     public ModelRecipe Model { get; init; } = new();
 
+    [Setting("The run that this one continues. 'align --model RUN' and 'submit --learn' write this key.")]
+    public ContinuationRecipe? Continues { get; init; }
+
+    [Setting("The prompts of a learning batch, in place of data. 'submit --learn' writes this key.")]
+    public BatchRecipe? Batch { get; init; }
+
     [Setting("How pairs are judged.")]
     public JudgeRecipe Judge { get; init; } = new();
 
     [Setting("How completions are drawn.")]
     public SamplingOptions Sampling { get; init; } = new();
+
+    [Setting("The most tokens of an answer by the finished model. The default is sampling.max_new_tokens.",
+        AtLeast = 1, AtMost = 1_048_576)]
+    public int? AnswerTokens { get; init; }
 
     [Setting("How the prompts of a step are spread over the model hosts of a cluster.")]
     public RolloutRecipe Rollout { get; init; } = new();
@@ -60,6 +71,25 @@ public sealed record Recipe
     public double CheckpointMinutes { get; init; } = 5;
 
     internal RevisionRules Rules => new(Revision);
+
+    /// <summary>The stages of earlier runs that it has taken over, and then its own.</summary>
+    internal IEnumerable<StageRecipe> AllStages =>
+        Continues is null ? Stages : Continues.Stages.Select(stage => stage.ToStage()).Concat(Stages);
+
+    /// <summary>How the finished model's answers are drawn.</summary>
+    internal SamplingOptions Answering => Sampling with { MaxNewTokens = AnswerTokens ?? Sampling.MaxNewTokens };
+
+    internal StageRecipe StageNamed(string name) => AllStages.First(stage => stage.Name == name);
+
+    /// <summary>The number of prompts in a step, counted from 1. A batch's last step may be short.</summary>
+    internal int PromptsAt(StageRecipe stage, int step) =>
+        Batch is null ? stage.Prompts : Math.Min(stage.Prompts, Batch.Prompts - (step - 1) * stage.Prompts);
+
+    /// <summary>The stages whose models it takes to load the named ones: themselves, and an adapter's base.</summary>
+    internal List<string> WithBases(params IEnumerable<string?> stages) => [.. stages.OfType<string>()
+        .Where(name => name != EvaluationRecipe.Start).Select(StageNamed)
+        .SelectMany(stage => new[] { stage.Name, AdapterOf(stage) is null ? null : BaseOf(stage) })
+        .OfType<string>().Distinct()];
 
     /// <summary>
     /// The recipe with derived defaults filled in. A run on files of pairs that has no evaluation gets one for every evaluated stage. An
@@ -115,7 +145,7 @@ public sealed record Recipe
 
     /// <summary>The judge templates of a stage: its own, else those of the stage it starts from, else the run's.</summary>
     public IReadOnlyList<string> TemplatesOf(StageRecipe stage) =>
-        stage.JudgeTemplates ?? (stage.From is { } from ? TemplatesOf(Stages.Single(s => s.Name == from)) : Judge.Templates);
+        stage.JudgeTemplates ?? (stage.From is { } from ? TemplatesOf(StageNamed(from)) : Judge.Templates);
 
     /// <summary>
     /// The adapter of a stage's model: the one that it adds, else the one inherited from the stage it starts from; null if it trains all
@@ -171,7 +201,7 @@ public sealed record Recipe
     public JudgeRef EvaluationJudge() => Judged(Evaluation?.Judge)
         ?? (Data.WorldPairs > 0 ? new JudgeRef.Oracle()
         : ProbeReader is { } reader ? reader
-        : Stages.FirstOrDefault(s => s.Spec.TeachesJudging) is { } teaching ? new JudgeRef.Stage(teaching.Name)
+        : AllStages.FirstOrDefault(s => s.Spec.TeachesJudging) is { } teaching ? new JudgeRef.Stage(teaching.Name)
         : new JudgeRef.Start());
 
     /// <summary>The names of the graders that its stages learn from.</summary>
@@ -194,7 +224,7 @@ public sealed record Recipe
         return Model.Path is { } start && RecipePaths.Absolute(start) == whole ? new JudgeRef.Start() : new JudgeRef.Folder(whole);
     }
 
-    private StageRecipe? StartOf(StageRecipe stage) => stage.From is { } from ? Stages.First(s => s.Name == from) : null;
+    private StageRecipe? StartOf(StageRecipe stage) => stage.From is { } from ? StageNamed(from) : null;
 }
 
 /// <summary>The built-in worlds.</summary>

@@ -28,6 +28,10 @@ internal sealed partial class RecipeBinder(bool ofRun, ICollection<(string Place
     public Recipe Bind(YamlMap root)
     {
         var recipe = (Recipe)Group(root, typeof(Recipe), "", root.Place, null);
+        var namesShards = root.Entries.GetValueOrDefault("rollout")?.Value is YamlMap rollout
+            && rollout.Entries.GetValueOrDefault("shards") is { Value.IsEmpty: false };
+        if (recipe.Rules.UsesAllHosts && !namesShards)
+            recipe = recipe with { Rollout = recipe.Rollout with { Shards = 0 } };
         return ofRun && !root.Entries.ContainsKey("revision") ? recipe with { Revision = Revisions.First } : recipe;
     }
 

@@ -19,7 +19,9 @@ internal static class RecipeChecks
     {
         var data = recipe.Data;
         yield return (!isNew || FolderName.FindProblem(recipe.Name) is null, "name", $"{FolderName.FindProblem(recipe.Name)}");
-        yield return (data.WorldPairs > 0 || data.HasPairs || data.Prompts is not null, "data",
+        foreach (var check in ContinuationChecks.Of(recipe))
+            yield return check;
+        yield return (HasPrompts(recipe), "data",
             "give world_pairs, or a file of pairs or prompts");
         yield return (data.WorldPairs == 0 || !data.HasPairs && data.Prompts is null, "data", "give world_pairs or files, not both");
         yield return (data.Pairs is null || data.Sources.Count == 0, "data.sources", "give pairs or sources, not both");
@@ -27,7 +29,8 @@ internal static class RecipeChecks
         foreach (var (key, columns) in data.Sources.Select((s, i) => ($"data.sources[{i}].columns", s.Columns))
             .Prepend(("data.columns", data.Columns)))
             yield return (columns?.FindProblem() is null, key, columns?.FindProblem() ?? "");
-        yield return (data.World == WorldName.Meadow || data.WorldPairs > 0, "data.world", "goes with world_pairs");
+        yield return (data.World == WorldName.Meadow || data.WorldPairs > 0 || recipe.Continues is not null,
+            "data.world", "goes with world_pairs");
         yield return (data.WorldExtraAnswers == 0 || data.WorldPairs > 0, "data.world_extra_answers",
             "goes with world_pairs; for files there is extra_answers");
         yield return (data.ExtraAnswers is null || data.WorldPairs == 0, "data.extra_answers",
@@ -65,7 +68,7 @@ internal static class RecipeChecks
         if (recipe.Model.Path is null)
         {
             var init = recipe.Model.Init;
-            yield return (data.WorldPairs > 0, "model.path",
+            yield return (data.WorldPairs > 0 || recipe.Continues is not null, "model.path",
                 "a random model knows the built-in world's words only: name a model folder, or use world_pairs");
             yield return (init.HiddenSize % init.Heads == 0, "model.init.heads", $"must divide hidden_size ({init.HiddenSize})");
             yield return (!isNew || init.HiddenSize / init.Heads % 2 == 0, "model.init.heads",
@@ -91,9 +94,12 @@ internal static class RecipeChecks
                 yield return check with { Key = $"evaluation.{check.Key}" };
 
         // A judge key says nothing but a name of what it means.
-        bool IsTaken(string name) => JudgeRef.IsWord(name) || recipe.Stages.Any(s => s.Name == name)
+        bool IsTaken(string name) => JudgeRef.IsWord(name) || recipe.AllStages.Any(s => s.Name == name)
             || recipe.Judge.Endpoints.Count(e => e.Name == name) + recipe.Judge.Graders.Count(g => g.Name == name) > 1;
     }
+
+    private static bool HasPrompts(Recipe recipe) =>
+        recipe.Data is { WorldPairs: > 0 } or { HasPairs: true } or { Prompts: not null } || recipe.Batch is not null;
 
     // It may hold a secret and is not repeated.
     private const string AddressProblem = "an address goes into judge.endpoints, with a name; write that name here";
@@ -133,7 +139,8 @@ internal static class RecipeChecks
         var stage = recipe.Stages[index];
         var spec = stage.Spec;
         var method = spec.Name;
-        var earlier = recipe.Stages.Take(index).Select(s => s.Name).ToList();
+        var before = recipe.AllStages.SkipLast(recipe.Stages.Count - index).ToList();
+        var earlier = before.Select(s => s.Name).ToList();
         var isOnPrompts = spec.IsRollout;
         var isSupervised = spec.Data == StepData.Examples;
         yield return (FolderName.FindProblem(stage.Name) is null, "name", $"{FolderName.FindProblem(stage.Name)}");
@@ -146,7 +153,7 @@ internal static class RecipeChecks
             $"'{stage.Name}' is taken by an earlier stage");
         yield return (stage.From is null || earlier.Contains(stage.From), "from",
             $"'{stage.From}' is not an earlier stage; those are {Names(earlier)}");
-        if (recipe.Stages.Take(index).FirstOrDefault(s => s.Name == stage.From) is { } start && recipe.AdapterOf(start) is not null)
+        if (before.Find(s => s.Name == stage.From) is { } start && recipe.AdapterOf(start) is not null)
         {
             yield return (stage.Adapter is null, "adapter",
                 $"stage {start.Name}, which it starts from, has an adapter already: leave this key out to continue training that adapter");
@@ -196,7 +203,7 @@ internal static class RecipeChecks
             yield return check;
         yield return (isOnPrompts || recipe.Data.WorldPairs > 0 || recipe.Data.HasPairs, "method",
             $"{method} learns from pairs, and data names none");
-        yield return (!isOnPrompts || recipe.Data.WorldPairs > 0 || recipe.Data.Prompts is not null || recipe.Data.HasPairs, "method",
+        yield return (!isOnPrompts || HasPrompts(recipe), "method",
             $"{method} needs prompts, and data names none");
     }
 
@@ -252,7 +259,7 @@ internal static class RecipeChecks
 
     private static IEnumerable<(bool Holds, string Key, string Otherwise)> EvaluationChecks(Recipe recipe, EvaluationRecipe evaluation)
     {
-        var names = recipe.Stages.Select(s => s.Name).ToList();
+        var names = recipe.AllStages.Select(s => s.Name).ToList();
         var isWorld = recipe.Data.WorldPairs > 0;
         yield return (isWorld || recipe.Data.HasPairs, "prompts",
             "data.prompts alone holds no prompts out to evaluate on; name the prompts as data.pairs, and a tenth is held out");

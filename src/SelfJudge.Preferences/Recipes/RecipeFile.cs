@@ -38,6 +38,11 @@ public static class RecipeFile
     public static Recipe Parse(string yaml, string name, IEnumerable<string>? settings = null) =>
         Read(() => YamlReader.Read(yaml, line => $"{name}:{line}"), name, [.. settings ?? []], ofRun: false);
 
+    /// <summary>Puts settings on top of a recipe, and checks the result.</summary>
+    /// <exception cref="RecipeException">The result or a setting is wrong.</exception>
+    internal static Recipe With(Recipe recipe, string name, IEnumerable<string> settings) =>
+        Read(() => YamlReader.Read(Render(recipe), _ => name), name, [.. settings], ofRun: false);
+
     /// <summary>Parses a recipe from text without validating it or opening the files that it names.</summary>
     /// <exception cref="RecipeException">The text is not a recipe.</exception>
     public static Recipe ParseUnchecked(string yaml, string name) =>
@@ -58,7 +63,14 @@ public static class RecipeFile
 
     /// <summary>Writes only the required keys and those that differ from their defaults. Keys added by a later version do not change the
     /// output unless they are used.</summary>
-    public static string RenderChosen(Recipe recipe) => Serializer.Serialize(Plain(recipe, null, onlyChosen: true)!);
+    public static string RenderChosen(Recipe recipe)
+    {
+        var chosen = Group(recipe, null, onlyChosen: true);
+        // This default depends on the revision.
+        if (recipe.Rules.UsesAllHosts)
+            chosen["rollout"] = Plain(recipe.Rollout, null);
+        return Serializer.Serialize(chosen);
+    }
 
     /// <summary>A group of keys or a list of groups as the value of a setting, without what has its default.</summary>
     internal static string RenderValue(object value) => Serializer.Serialize(Plain(value, null, onlyChosen: true)!);

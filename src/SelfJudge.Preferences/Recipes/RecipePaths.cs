@@ -12,6 +12,10 @@ public static class RecipePaths
         (string Key, string? Path)[] named =
         [
             ("model.path", recipe.Model.Path),
+            ("continues.run", recipe.Continues?.Run),
+            .. (recipe.Continues?.Stages ?? []).SelectMany((s, i) =>
+                FilesAmong($"continues.stages[{i}].judge_templates", s.JudgeTemplates ?? [])),
+            ("judge.probe.from", recipe.Judge.Probe.From),
             ("judge.probe.reader", recipe.Judge.Probe.Reader),
             ("model.dialogue_template", DialogueTemplate.IsFile(recipe.Model.DialogueTemplate) ? recipe.Model.DialogueTemplate : null),
             ("data.pairs", data.Pairs), ("data.prompts", data.Prompts), ("data.extra_answers", data.ExtraAnswers),

@@ -12,15 +12,10 @@ internal static class RecipeSettings
         $"--set {(setting.Contains("://", StringComparison.Ordinal) ? $"{setting.Split('=')[0]}=…" : setting)}";
 
     /// <exception cref="RecipeException">The setting names no key of a recipe, or a whole element of a list.</exception>
-    /// <exception cref="InvalidDataException">Its value is not YAML.</exception>
     public static void Apply(YamlMap root, string setting)
     {
         var place = Place(setting);
-        var equals = setting.IndexOf('=');
-        if (equals <= 0)
-            throw new RecipeException($"{place}: write it as key=value");
-        var keys = setting[..equals].Split('.');
-        var value = YamlReader.Read(setting[(equals + 1)..], _ => place) ?? new YamlScalar(place, "", IsPlain: true);
+        var (_, keys, value) = RecipeOverride.Parse(setting);
         YamlValue node = root;
         var type = typeof(Recipe);
         for (var i = 0; i < keys.Length; i++)

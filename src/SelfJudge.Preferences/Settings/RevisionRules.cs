@@ -62,6 +62,15 @@ internal readonly record struct RevisionRules(int Number)
     /// <summary>A plan goes by the length of the model's own answers, not by that of the data's.</summary>
     public bool PlansByOwnAnswers => Number >= Revisions.Fourth;
 
+    /// <summary>Unless told otherwise, <c>align</c> judges by a probe.</summary>
+    public bool AlignsByProbe => Number >= Revisions.Fourth;
+
+    /// <summary><c>align</c> takes over a model's judge, and a run keeps its probe's pairs for later runs.</summary>
+    public bool ContinuesRuns => Number >= Revisions.Fifth;
+
+    /// <summary>The length that <c>align</c> chose for training does not limit later answers.</summary>
+    public bool GivesWholeAnswers => Number >= Revisions.Fifth;
+
     /// <summary>A stage settles at its distance instead of swinging around it.</summary>
     public bool DampsDistance => Number >= Revisions.Fifth;
 

@@ -100,7 +100,7 @@ internal sealed class EvaluationScores(Recipe recipe, TrainingData data)
 
     private static IReadOnlyList<IReadOnlyList<Turn>> PromptsOf(Recipe recipe, TrainingData data)
     {
-        if (!recipe.Stages.Any(s => s.IsEvaluated))
+        if (recipe.Batch is not null || !recipe.Stages.Any(s => s.IsEvaluated))
             return [];
         if (IsNotMeasured(recipe))
             return [.. Enumerable.Range(0, data.PromptCount ?? int.MaxValue).Take(RunOutcome.Examples).Select(i => data.Prompt(i))];

@@ -148,7 +148,8 @@ internal sealed class RunOutcome(Recipe recipe, RunFolder folder, IReadOnlyList<
 
     // Takes the first, a middle and the last triplet of every stage that made any.
     private async Task<IReadOnlyList<TripletExample>> SampledTriplets() =>
-        [.. (await TripletLog.ReadAll(folder)).GroupBy(t => t.Stage).SelectMany(g => g.DistinctBy(t => t.Step).ToList() is var steps
+        [.. (await TripletLog.Stream(folder).DistinctBy(t => (t.Stage, t.Step)).ToListAsync())
+            .GroupBy(t => t.Stage).SelectMany(g => g.ToList() is var steps
             ? Enumerable.Range(0, TripletsOfStage).Select(i => i * (steps.Count - 1) / (TripletsOfStage - 1)).Distinct()
                 .Select(i => steps[i]) : [])
             .Select(t => new TripletExample

@@ -1,3 +1,5 @@
+using SelfJudge.Preferences.Recipes;
+
 namespace SelfJudge.Runs.Folders;
 
 /// <summary>Finds runs: below a folder, and by the notes that consoles leave in their user's state folder, one file for each.</summary>
@@ -29,6 +31,26 @@ public static class KnownRuns
     /// <summary>The noted runs that still exist.</summary>
     public static IEnumerable<RunFolder> Noted() => !Directory.Exists(Notes) ? []
         : Directory.GetFiles(Notes).Select(File.ReadAllText).Where(Path.IsPathRooted).SelectMany(path => Below(path, 0));
+
+    /// <summary>The other runs that are noted or lie beside a run.</summary>
+    internal static IEnumerable<(RunFolder Folder, Recipe Recipe)> Around(RunFolder run) =>
+        WithRecipes(Noted().Concat(Below(Path.GetDirectoryName(run.Path) ?? run.Path, 1)).Where(f => f.Id != run.Id));
+
+    /// <summary>Leaves out the runs whose recipes cannot be read.</summary>
+    internal static List<(RunFolder Folder, Recipe Recipe)> WithRecipes(IEnumerable<RunFolder> runs)
+    {
+        List<(RunFolder, Recipe)> read = [];
+        foreach (var run in runs.DistinctBy(run => run.Id))
+            try
+            {
+                read.Add((run, RecipeFile.LoadOfRun(run.Recipe)));
+            }
+            catch (Exception e) when (e is RecipeException or IOException or UnauthorizedAccessException)
+            {
+                // Commands that name this run report its damage.
+            }
+        return read;
+    }
 
     /// <summary>The run in a folder, or else those below it.</summary>
     public static IEnumerable<RunFolder> Below(string path, int depth = Depth) =>

@@ -42,6 +42,18 @@ public sealed record RunFolder(string Path)
 
     /// <summary>How well the probe agreed with a person after each pick.</summary>
     internal string LabelFits => In("label-fits.jsonl");
+    /// <summary>A learning batch's prompts.</summary>
+    internal string BatchPrompts => In("batch-prompts.jsonl");
+
+    /// <summary>Prompts with their samples, brackets and timelines. A learning batch has its answers here.</summary>
+    internal string Tournaments => In("tournaments.jsonl");
+
+    /// <summary>The earlier runs that it continues.</summary>
+    internal string Lineage => In("lineage.json");
+
+    /// <summary>The pairs that its probe has learned, apart from its own teacher's labels.</summary>
+    internal string ProbePairs => In("probe-pairs.jsonl");
+
     public string Stages => In("stages");
     public string StageResults => In("stages.json");
     /// <summary>Every answer of the evaluation.</summary>

@@ -27,6 +27,7 @@ public sealed class RunRemoval
             throw new RunFolderException($"run {run.Name} has no result yet, and could not be resumed once pruned: finish or delete it");
         _run = run;
         _paths = [.. WorkingFiles().Concat(keepsResult ? EarlierModels() : Results()).Where(Path.Exists)];
+        CheckUnused(keepsResult);
     }
 
     /// <summary>The disk space that the removal frees.</summary>
@@ -57,15 +58,35 @@ public sealed class RunRemoval
     // Recipe and marker come last, so that a removal that was stopped can be repeated.
     private string[] Results() => [_run.Stages, In("final"), In("adapter"), In("last-step.jsonl"), In("judged-pairs.jsonl"), _run.Metrics,
         _run.Interruptions, _run.Hosts, _run.StageResults, _run.Answers, _run.Brackets, _run.Data, _run.Report, _run.Result,
-        _run.Questions, _run.Labels, In(ProbeFile.Name), _run.DataReader, _run.Recipe, _run.Marker];
+        _run.BatchPrompts, _run.Tournaments, _run.Lineage, _run.ProbePairs, In("label-goals.jsonl"),
+        In("label-fits.jsonl"), _run.Questions, _run.Labels, In(ProbeFile.Name), _run.DataReader, _run.Recipe, _run.Marker];
 
-    // The last stage's start stays too: it is the base of an adapter, and the reference of a tournament's prior.
+    // The reference and the judge stay too, so that the run can be continued.
     private IEnumerable<string> EarlierModels()
     {
         var recipe = RecipeFile.LoadOfRun(_run.Recipe);
-        var last = HandedOverModel.StageOf(_run, recipe);
-        var needed = recipe.Stages.Where(s => s == last || s.Name == last?.From)
-            .SelectMany(s => new[] { s.Name, recipe.AdapterOf(s) is null ? null : recipe.BaseOf(s) });
-        return recipe.Stages.Where(s => !needed.Contains(s.Name)).Select(s => _run.OutputOf(recipe, s));
+        var result = HandedOverModel.StageOf(_run, recipe);
+        var last = recipe.Stages[^1];
+        var judge = last.Spec.IsRollout ? recipe.JudgeOf(last) as JudgeRef.Stage : null;
+        var needed = recipe.WithBases(result?.Name, result?.From, last.From, judge?.Of);
+        return recipe.AllStages.Where(s => !needed.Contains(s.Name)).Select(s => _run.OutputOf(recipe, s));
     }
+
+    // A run that continues this one needs it until it has made its copies. One that only names its model makes none.
+    private void CheckUnused(bool keepsResult)
+    {
+        foreach (var (other, recipe) in KnownRuns.Around(_run))
+        {
+            var isUnfinished = !File.Exists(other.Result);
+            var waits = !keepsResult && recipe.Continues?.Run == _run.Path && !File.Exists(other.Lineage);
+            var last = recipe.Stages[^1];
+            var standsOnStart = recipe.AdapterOf(last) is not null && recipe.BaseOf(last) is null;
+            if (waits || (isUnfinished || standsOnStart) && IsRemoved(recipe.Model.Path))
+                throw new RunFolderException($"the run in {other.Path} still needs the model of {_run.Name}: "
+                    + (waits ? "let it begin, or delete it first" : "delete that run first, or keep this one"));
+        }
+    }
+
+    private bool IsRemoved(string? path) => path is not null && _paths.Exists(removed =>
+        path == removed || path.StartsWith(removed + Path.DirectorySeparatorChar, StringComparison.Ordinal));
 }

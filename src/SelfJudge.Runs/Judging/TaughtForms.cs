@@ -27,9 +27,9 @@ public static class TaughtForms
                 throw new RecipeException($"judge.templates: {problem}");
         if (recipe.Stages.FirstOrDefault(s => s.Teacher is not null && recipe.FormOf(s) != JudgeForm.Pointwise) is { } pairwise)
             throw new RecipeException($"stage {pairwise.Name}: a teacher teaches a judge that grades: set judge.form=pointwise");
-        foreach (var stage in recipe.Stages.Where(s => s.Kl is not null && recipe.FormOf(s) == JudgeForm.Pairwise))
-            if (recipe.JudgeOf(stage) is { Kind: null } judge && !IsRewardModel(recipe, judge)
-                && JudgeNeeds.FindProblem(stage, judge, JudgeAbilities.All & ~JudgeAbilities.Scores) is var (key, what))
+        foreach (var stage in recipe.Stages.Where(s => s.Kl is not null && OnlyCompares(recipe, s)))
+            if (JudgeNeeds.FindProblem(stage, recipe.JudgeOf(stage), JudgeAbilities.All & ~JudgeAbilities.Scores)
+                is var (key, what))
                 throw new RecipeException($"stages.{stage.Name}.{key}: {what}");
         // A recipe that names the form or a stage's templates keeps them.
         foreach (var stage in recipe.Stages.Where(s => s.Spec.IsRollout && s.JudgeTemplates is null && recipe.Judge.Form is null))
@@ -58,9 +58,13 @@ public static class TaughtForms
         return judge is JudgeRef.Folder ? Pairwise(named) : named;
     }
 
+    /// <summary>Whether a stage's judge is a model that compares pairs, and so gives no scores.</summary>
+    internal static bool OnlyCompares(Recipe recipe, StageRecipe stage) => recipe.FormOf(stage) == JudgeForm.Pairwise
+        && recipe.JudgeOf(stage) is { Kind: null } judge && !IsRewardModel(recipe, judge);
+
     private static bool IsRewardModel(Recipe recipe, JudgeRef judge) => judge switch
     {
-        JudgeRef.Stage { Of: var name } => !recipe.Stages.Single(s => s.Name == name).Spec.IsPolicy,
+        JudgeRef.Stage { Of: var name } => !recipe.StageNamed(name).Spec.IsPolicy,
         JudgeRef.Folder { Path: var folder } => !AdapterFolder.IsAdapter(folder) && ModelFolder.ReadConfig(folder).ScalarHead,
         _ => false,
     };
@@ -75,7 +79,7 @@ public static class TaughtForms
     // Null where it is not known.
     private static IReadOnlyList<string>? Of(Recipe recipe, JudgeRef judge) => judge switch
     {
-        JudgeRef.Stage { Of: var name } when recipe.Stages.Single(s => s.Name == name) is { Spec.IsPolicy: true } stage =>
+        JudgeRef.Stage { Of: var name } when recipe.StageNamed(name) is { Spec.IsPolicy: true } stage =>
             recipe.TemplatesOf(stage),
         JudgeRef.Folder { Path: var folder } => JudgeCard.Read(folder),
         JudgeRef.Start when recipe.Model.Path is { } folder => JudgeCard.Read(folder),

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using SelfJudge.Modeling.Files;
 
 namespace SelfJudge.Runs.Logs;
 
@@ -44,6 +45,33 @@ internal static class JsonLines
     /// <exception cref="InvalidDataException">A line cannot be read; the message names file and line.</exception>
     public static IEnumerable<T> Read<T>(string path, JsonSerializerOptions options) =>
         Lines(path).Select(l => Parse(path, l.Number, l.Line, line => Deserialize<T>(line, options)));
+
+    /// <summary>Replaces a file. The rows may come from that file, and need not fit into memory.</summary>
+    public static void Write<T>(string path, IEnumerable<T> rows, JsonSerializerOptions? options) =>
+        AtomicFolder.WriteFile(path, file =>
+        {
+            foreach (var row in rows)
+                file.Write([.. JsonSerializer.SerializeToUtf8Bytes(row, options), (byte)'\n']);
+        });
+
+    /// <summary>Finds a row of a sorted log by bisection; null if it is not there.</summary>
+    /// <param name="compare">Negative for a row before the one that is sought, and positive for one after it.</param>
+    public static T? Search<T>(string path, JsonSerializerOptions options, Func<T, int> compare)
+        where T : class
+    {
+        // The line that is sought begins in this range of bytes.
+        for (var (low, high) = (0L, File.Exists(path) ? new FileInfo(path).Length : 0); low < high;)
+        {
+            var middle = (low + high) / 2;
+            var row = Lines(path, Math.Max(0, middle - 1)).Skip(middle == 0 ? 0 : 1).Where(line => line.IsWhole)
+                .Select(line => Deserialize<T>(line.Line, options)).FirstOrDefault();
+            var order = row is null ? 1 : compare(row);
+            if (order == 0)
+                return row;
+            (low, high) = order < 0 ? (middle + 1, high) : (low, middle);
+        }
+        return null;
+    }
 
     /// <summary>Appends a line to a short log. It first removes a last line that a crash or a full disk cut short.</summary>
     public static void Append<T>(string path, T value)
@@ -89,11 +117,12 @@ internal static class JsonLines
     }
 
     // Reads bytes, because only they show whether the last line is complete. The log may be open for writing.
-    private static IEnumerable<(int Number, ReadOnlyMemory<byte> Line, bool IsWhole)> Lines(string path)
+    private static IEnumerable<(int Number, ReadOnlyMemory<byte> Line, bool IsWhole)> Lines(string path, long from = 0)
     {
         if (!File.Exists(path))
             yield break;
         using var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite, bufferSize: 0);
+        file.Position = from;
         var block = new byte[BlockSize];
         var line = new ArrayBufferWriter<byte>();
         var number = 1;

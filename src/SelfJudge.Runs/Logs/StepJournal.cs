@@ -15,8 +15,8 @@ internal sealed class StepJournal<TRow> : IDisposable
     {
         _json = json;
         if (isWritten || File.Exists(path))
-            AtomicFolder.WriteFile(path, string.Concat(JsonLines.ReadLog(path, line => JsonLines.Deserialize<TRow>(line, json))
-                .Where(isKept).Select(row => JsonSerializer.Serialize(row, json) + "\n")));
+            JsonLines.Write(path,
+                JsonLines.ReadLog(path, line => JsonLines.Deserialize<TRow>(line, json)).Where(isKept), json);
         if (isWritten)
             _writer = new StreamWriter(path, append: true);
     }

@@ -37,9 +37,7 @@ public sealed class TripletLog : IDisposable
     public TripletLog(RunFolder folder, long lastRunStep)
     {
         _folder = folder;
-        AtomicFolder.WriteFile(folder.TripletJournal,
-            string.Concat(Read(folder.TripletJournal).Where(r => r.RunStep <= lastRunStep)
-            .Select(r => JsonSerializer.Serialize(r) + "\n")));
+        JsonLines.Write(folder.TripletJournal, Read(folder.TripletJournal).Where(r => r.RunStep <= lastRunStep), null);
         _journal = new StreamWriter(folder.TripletJournal, append: true);
     }
 
@@ -94,6 +92,20 @@ public sealed class TripletLog : IDisposable
         return columns.Fields.Any(f => f.Name == "run_step")
             ? [.. (await ParquetSerializer.DeserializeAsync<TripletRow>(folder.Triplets)).Data]
             : [.. (await EarlierTriplets.Read(folder.Triplets)).Select(row => row.Deserialize<TripletRow>(Strict)!)];
+    }
+
+    /// <summary>The same rows, a group at a time.</summary>
+    internal static async IAsyncEnumerable<TripletRow> Stream(RunFolder folder)
+    {
+        if (!File.Exists(folder.Triplets))
+            yield break;
+        await using var file = File.OpenRead(folder.Triplets);
+        await using var reader = await ParquetReader.CreateAsync(file);
+        var isGrouped = reader.Schema.Fields.Any(f => f.Name == "run_step");
+        for (var group = 0; group < (isGrouped ? reader.RowGroupCount : 1); group++)
+            foreach (var row in !isGrouped ? await ReadAll(folder)
+                : [.. (await ParquetSerializer.DeserializeAsync<TripletRow>(file, rowGroupIndex: group)).Data])
+                yield return row;
     }
 
     /// <summary>The rows of the last step of a stage that left any, from the journal, in the order of training.</summary>

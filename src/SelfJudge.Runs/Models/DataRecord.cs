@@ -49,6 +49,9 @@ internal static class DataRecord
             + $"files as they are now, delete {run.Data}");
     }
 
+    public static bool IsUnchanged(RunFolder run) => !File.Exists(run.Data)
+        || Read(run).All(file => File.Exists(file.Key) && ModelFiles.HashOf(file.Key) == file.Value);
+
     private static bool HasLearned(RunFolder run) => File.Exists(run.StageResults)
         || Directory.Exists(run.Checkpoints) && Directory.EnumerateFileSystemEntries(run.Checkpoints, "step-*").Any();
 

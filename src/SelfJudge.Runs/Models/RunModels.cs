@@ -25,7 +25,7 @@ public static class RunModels
         { Thinking = recipe.Model.Thinking, Revision = recipe.Revision };
         if (stageName is null)
             return [Model(recipe.Model.Path)];
-        var stage = recipe.Stages.Single(s => s.Name == stageName);
+        var stage = recipe.StageNamed(stageName);
         var output = folder.OutputOf(recipe, stage);
         return AdapterFolder.IsAdapter(output)
             ? [.. Chain(runId, recipe, folder, recipe.BaseOf(stage)), Model(output, IdOf(runId, recipe.BaseOf(stage)))]

@@ -30,7 +30,7 @@ public static class DataFit
         {
             void Compare(string key, int asked, int there, string what)
             {
-                if (asked > there && there > 0)
+                if (asked > there && there > 0 && recipe.Batch is null)
                     notes.Add(new FitNote($"{stage.Name}: a step takes {asked:N0} {what} ({key}), and the data has {there:N0}: "
                         + "examples repeat within a step", true));
             }

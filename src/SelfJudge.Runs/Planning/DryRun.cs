@@ -125,7 +125,7 @@ internal sealed class DryRun(Recipe recipe, StageRecipe stage, TrainingData data
     {
         if (earlier is null || host.Status.Models.Contains(RunModels.IdOf(Rehearsal.Run, earlier)))
             return RunModels.IdOf(Rehearsal.Run, earlier);
-        var made = recipe.Stages.Single(s => s.Name == earlier);
+        var made = recipe.StageNamed(earlier);
         await using var training = await _rehearsal.Open(made, await Stand(made.From));
         return training.Policy;
     }

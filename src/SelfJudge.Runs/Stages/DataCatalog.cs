@@ -1,5 +1,6 @@
 using SelfJudge.Preferences.Data;
 using SelfJudge.Preferences.Recipes;
+using SelfJudge.Runs.Folders;
 using SelfJudge.Runs.Worlds;
 
 namespace SelfJudge.Runs.Stages;
@@ -25,12 +26,21 @@ public sealed class DataCatalog
     public async Task<TrainingData> Get(string run, Recipe recipe)
     {
         var key = await Task.Run(() => KeyOf(recipe));
+        return await Get(run, key, () => WorldGateway.Load(recipe.Data, key.Seed, key.Split, key.Revision, key.WithRows));
+    }
+
+    /// <summary>The same for a run that may be a learning batch, whose prompts are in its folder.</summary>
+    internal Task<TrainingData> Get(string run, Recipe recipe, RunFolder folder) => recipe.Batch is { } batch
+        ? Get(run, KeyOf(recipe) with { Files = State(folder.BatchPrompts) }, () => new BatchData(folder, batch))
+        : Get(run, recipe);
+
+    private async Task<TrainingData> Get(string run, DataKey key, Func<TrainingData> load)
+    {
         Entry? entry;
         lock (_lock)
         {
             if (!_loaded.TryGetValue(key, out entry))
-                _loaded[key] = entry = new Entry(
-                    Task.Run(() => WorldGateway.Load(recipe.Data, key.Seed, key.Split, key.Revision, key.WithRows)), []);
+                _loaded[key] = entry = new Entry(Task.Run(load), []);
             entry.Runs.Add(run);
         }
         try

@@ -58,5 +58,5 @@ internal sealed class StageEnding(StageContext context, HeldOutMeasures measures
 
     // The base model that an adapter's configuration names.
     private string BaseModel() => Path.GetFullPath(Recipe.BaseOf(Stage) is { } from
-        ? context.Folder.OutputOf(Recipe, Recipe.Stages.Single(s => s.Name == from)) : Recipe.Model.Path ?? context.Folder.Path);
+        ? context.Folder.OutputOf(Recipe, Recipe.StageNamed(from)) : Recipe.Model.Path ?? context.Folder.Path);
 }

@@ -37,6 +37,8 @@ internal sealed class StageJudge(StageContext context, ChatJudges judges, PhaseM
     private Recipe Recipe => context.Recipe;
     private StageRecipe Stage => context.Stage;
     private bool IsProbe => Recipe.IsProbed(Stage);
+    private bool IsInherited => Recipe.Continues is not null || Recipe.Judge.Probe.From is not null;
+
     private bool IsRewardModel => source.IsModel && !IsProbe && context.Host.DescriptionOf(Model).HasScalarHead;
 
     // Answers that follow such labels lose relevance, which is then no sign of drift.
@@ -54,6 +56,8 @@ internal sealed class StageJudge(StageContext context, ChatJudges judges, PhaseM
         IsByReference = progress.IsJudgedByReference,
         MeasuresKl = Recipe.KlOf(Stage) is not null,
         WatchesRelevance = Recipe.WatchesRelevance(Stage) && !IsRelevanceOverruled,
+        // A distance is per answer, so it means the same in every run of a line only at one length.
+        LearnedTokens = Recipe.Batch is not null && Recipe.KlOf(Stage) is not null ? Recipe.Sampling.MaxNewTokens : null,
         SendsScores = Recipe.KlOf(Stage) is not null || Stage.Teacher is not null,
     };
 
@@ -65,7 +69,8 @@ internal sealed class StageJudge(StageContext context, ChatJudges judges, PhaseM
         var reader = await JudgeCatalog.Open(JudgeCatalog.Of(named, runId, Recipe, context.Folder), context.Host, judges, Recipe);
         _learner = await Task.Run(() =>
             new ProbeLearner(new ProbeReader(context.Host, reader), Recipe, context.Folder, phase));
-        if (_learner.Restore() && Stage.Teacher is null)
+        var addsPairs = IsInherited && Recipe.Judge.Probe.Pairs > 0 && context.Data.Pairs.Count > 0;
+        if (_learner.Restore() && Stage.Teacher is null && !addsPairs)
             return;
         await _learner.ReadData(await Task.Run(PairsOfProbe));
         await _learner.Learn([]);
@@ -82,7 +87,14 @@ internal sealed class StageJudge(StageContext context, ChatJudges judges, PhaseM
         if (!IsProbe)
             return progress with { JudgeCheck = await gate.Measure(Model, IsRewardModel) };
         var hasRival = Recipe.IsTaught(Stage) && Stage is { Teacher: null, Judge: null, Reward: null };
-        gate = new JudgeGate(context, judges, phase) { Pairs = _learner!.Measurable(gate.Pairs) };
+        // The earlier run has decided between the two.
+        if (hasRival && Recipe.Continues is { Policy: var policy } && gate.Pairs.Count == 0)
+        {
+            var inherited = ProbeFile.Find(context.Folder.OutputOf(Recipe, Recipe.StageNamed(policy)));
+            return progress with { IsJudgedByReference = inherited is null };
+        }
+        var unseen = IsInherited ? ProbePairs.Unknown(context.Folder, gate.Pairs) : gate.Pairs;
+        gate = new JudgeGate(context, judges, phase) { Pairs = _learner!.Measurable(unseen) };
         var probe = await _learner.Measure(gate.Pairs, mayUseLabels: !hasRival);
         return hasRival && await gate.Measure(context.InitialModel, isRewardModel: false) is { } taught && taught.Accuracy > probe?.Accuracy
             ? progress with { JudgeCheck = taught, IsJudgedByReference = true } : progress with { JudgeCheck = probe };
@@ -108,13 +120,18 @@ internal sealed class StageJudge(StageContext context, ChatJudges judges, PhaseM
             JudgeCard.Write(folder, Recipe.TemplatesOf(Stage));
     }
 
-    // A control must have had every label that the judge had, so the probe takes its pairs in the control's order.
     private IReadOnlyList<PreferenceExample> PairsOfProbe()
     {
-        var most = Recipe.Judge.Probe.Pairs;
-        if (Recipe.Stages.FirstOrDefault(stage => stage.Name == Recipe.Control) is not { Spec.Data: StepData.Pairs } control)
-            return HeldOutSample.Of(context.Data.Pairs, most, Seeds.Derive(Recipe.Seed, "probe"));
-        var batches = new StageBatches(Recipe, control, context.Data, context.Host.EncoderOf(context.Policy));
-        return [.. Enumerable.Range(0, control.Steps).SelectMany(batches.OfflineExamples).Take(Math.Min(most, batches.PairsOfEpoch))];
+        var pairs = ProbePairs.Of(Recipe, context.Data, () => context.Host.EncoderOf(context.Policy));
+        if (IsInherited)
+        {
+            var earlier = ProbePairs.Find(context.Folder) ?? throw new DataException("more labels would replace what "
+                + "the probe has learned, because its earlier pairs are gone or have changed. Put the first run's data "
+                + "back and continue that run, or align the original model with all labels as --data");
+            pairs = [.. earlier, .. ProbePairs.Unknown(context.Folder, pairs)];
+        }
+        if (Recipe.Rules.ContinuesRuns)
+            ProbePairs.Write(context.Folder, pairs);
+        return pairs;
     }
 }

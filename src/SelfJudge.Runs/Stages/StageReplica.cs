@@ -38,9 +38,11 @@ internal sealed partial record StageReplica(string Policy, string Initial, strin
         var recipe = RequestedRecipes.Of(run);
         var stage = recipe.Stages.Single(s => s.Name == stageName);
         chats.Open(feedback, recipe.JudgeOf(stage));
-        var spec = StageSpec.Of(id, recipe, stage, initial);
+        var spec = StageSpec.Continuing(id, recipe, stage, initial);
         if (stage.Spec.IsOnPolicy || stage.Optimizer.Shards > 1)
             await host.ReplicateAsync(spec, CancellationToken.None);
+        if (spec.From != initial && spec.From != feedback)
+            await host.UnloadAsync(spec.From);
         return new StageReplica(spec.Policy, initial, feedback);
     }
 

@@ -52,7 +52,7 @@ internal sealed class StageTraining : IAsyncDisposable
         _batches = new StageBatches(Recipe, Stage, context.Data, _host.EncoderOf(Policy));
         _journal = new StageJournal(context, RunStep);
         _measures = new HeldOutMeasures(context, Phase);
-        _watch = new StageWatch(Recipe, Stage, _journal.Earlier);
+        _watch = new StageWatch(Recipe, Stage, _journal.Earlier, Lineage.Find(context.Folder)?.Kl);
         _teacher = Stage.Teacher is null ? null : IStageTeacher.Of(context, judge);
     }
 
@@ -102,18 +102,18 @@ internal sealed class StageTraining : IAsyncDisposable
         var recipe = RequestedRecipes.Of(run);
         var stage = recipe.Stages.Single(s => s.Name == stageName);
         var folder = new RunFolder(run.Folder);
-        var data = await catalog.Get(runId, DataRecord.AsBegun(folder, recipe));
+        var data = await catalog.Get(runId, DataRecord.AsBegun(folder, recipe), folder);
         var checkpoints = new CheckpointStore(folder.Checkpoints, recipe.KeepCheckpoints);
         var epoch = checkpoints.TakeOver(epochFloor);
         var initial = await RunModels.EnsureLoaded(host, runId, recipe, folder, stage.From);
         var judge = JudgeCatalog.Of(recipe.JudgeOf(stage), runId, recipe, folder, policy: RunModels.IdOf(runId, stage.Name));
         await JudgeCatalog.Open(judge, host, chats, recipe);
-        var training = await host.OpenTrainingAsync(StageSpec.Of(runId, recipe, stage, initial), CancellationToken.None);
+        var training = await StageSpec.Open(host, runId, recipe, stage, folder, judge.Id);
         try
         {
             var progress = StageProgress.None;
             var startedFrom = stage.From is null ? null
-                : FolderSeal.HashOf(folder.OutputOf(recipe, recipe.Stages.Single(s => s.Name == stage.From)));
+                : FolderSeal.HashOf(folder.OutputOf(recipe, recipe.StageNamed(stage.From)));
             if (StageCheckpoint.NewestOf(stageName, startedFrom, recipe, folder, checkpoints, warn) is { } newest)
             {
                 progress = StageProgress.FromCounters(newest.State.StageStep, newest.State.Counters);
@@ -181,6 +181,12 @@ internal sealed class StageTraining : IAsyncDisposable
     public async Task<TripletStep> Prepare(IReadOnlyList<TripletBatch> batches, Func<string, IGrader> graders,
         Func<PreferenceObjective, Task<PreferenceObjective>> gather, CancellationToken cancellation)
     {
+        if (_watch.OnlyAnswers)
+        {
+            if (Progress.Step == _watch.AlarmStep)
+                await RestoreSelected();
+            return new TripletStep(batches, [], 0, null);
+        }
         var step = Prepare(batches,
             _teacher is null ? null : await Task.Run(() => _teacher.Teach(Progress, batches, graders, cancellation), cancellation));
         return Stage.Optimizer.Shards > 1 && step.Objective is PreferenceObjective all ? step with { Objective = await gather(all) } : step;
@@ -213,7 +219,8 @@ internal sealed class StageTraining : IAsyncDisposable
     public (long PolicyVersion, Task<IReadOnlyDictionary<string, double>> Step) BeginOnTriplets(TripletStep step, long duplicates)
     {
         var version = PolicyVersion;
-        var rate = StageSpec.RateAt(Recipe, Stage, Progress.Step + 1) * (_watch.Distance?.RateFactor ?? 1);
+        var began = _host.Time.GetUtcNow();
+        var rate = StageSpec.RateAt(Recipe, Stage, Progress.Step + 1, step.Pace) * (_watch.Distance?.RateFactor ?? 1);
         var (batches, fresh, stale, objective) = step;
         var gap = SamplerGap.Measure(_host, _training.Policy, version, step);
         var training = objective is null ? null : _training.StepAsync(objective, rate);
@@ -233,7 +240,7 @@ internal sealed class StageTraining : IAsyncDisposable
             var trained = fresh.ToHashSet<object>(ReferenceEqualityComparer.Instance);
             return await Commit(figures, new TripletCounts(batches.Sum(b => b.Triplets.Count), fresh.Count, stale,
                 batches.Sum(b => b.Identical), duplicates, batches.Sum(b => b.Inconsistent)),
-                [.. batches.Select(b => b with { Triplets = [.. b.Triplets.Where(trained.Contains)] })], batches);
+                [.. batches.Select(b => b with { Triplets = [.. b.Triplets.Where(trained.Contains)] })], batches, began);
         }
     }
 
@@ -263,10 +270,15 @@ internal sealed class StageTraining : IAsyncDisposable
     /// <summary>Waits for the last checkpoint, measures the model as a judge, and writes it out.</summary>
     public async Task<StageSummary> Finish()
     {
+        await RestoreSelected();
+        return await new StageEnding(_context, _measures, _batches, Judge).Write(Progress, _watch.SelectedStep ?? Progress.Step);
+    }
+
+    private async Task RestoreSelected()
+    {
         await Durable;
         if (_watch.SelectedStep is { } selected && selected < Progress.Step)
             await _training.RestoreAsync(_checkpoints.Read(_context.StepsBefore + selected));
-        return await new StageEnding(_context, _measures, _batches, Judge).Write(Progress, _watch.SelectedStep ?? Progress.Step);
     }
 
     public async ValueTask DisposeAsync()
@@ -286,7 +298,7 @@ internal sealed class StageTraining : IAsyncDisposable
 
     /// <summary>Counts the step. On a checkpoint step it starts writing a snapshot, which must finish before the next checkpoint.</summary>
     private async Task<IReadOnlyDictionary<string, double>> Commit(Dictionary<string, double> figures, TripletCounts triplets,
-        IReadOnlyList<TripletBatch> trained, IReadOnlyList<TripletBatch> sampled)
+        IReadOnlyList<TripletBatch> trained, IReadOnlyList<TripletBatch> sampled, DateTimeOffset updateBegan = default)
     {
         if (IsMeasuredAfter(Progress.Step + 1))
             Add(figures, await _measures.OfStep());
@@ -304,7 +316,7 @@ internal sealed class StageTraining : IAsyncDisposable
         _totals = totals;
         // Log before the checkpoint, so that every step in a checkpoint is logged even if the process is killed.
         var row = new MetricsRow(RunStep, Stage.Name, Progress.Step, figures);
-        _journal.Add(row, trained, sampled);
+        _journal.Add(row, trained, sampled, updateBegan);
         _watch.Add(row);
         var isDue = Recipe.CheckpointMinutes > 0 && _host.Time.GetElapsedTime(_checkpointed).TotalMinutes >= Recipe.CheckpointMinutes;
         if (isDue || Progress.Step % Stage.CheckpointEvery == 0 || IsDone || Progress.Step == _watch.KeptStep)

@@ -69,5 +69,6 @@ public sealed class TimeBudgetTests
     [InlineData("99999999999999999999d", null)]
     public void A_time_has_a_unit(string text, double? seconds) => Assert.Equal(seconds, Duration.Parse(text)?.TotalSeconds);
 
-    private static TimeBudget Budget(params string[] set) => new(Speeds, 230, 230, set.Contains);
+    private static TimeBudget Budget(params string[] set) =>
+        new(Speeds, 230, 230, new(set.Select(key => $"{key}=1")));
 }

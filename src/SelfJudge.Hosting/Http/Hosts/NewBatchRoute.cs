@@ -34,20 +34,30 @@ internal static class NewBatchRoute
     public static void MapNewBatches(this WebApplication app, ServerOptions options) =>
         app.Private(AccessRole.Submit, options).MapPost("/batches", Submit);
 
+    public static void CheckSizes(int? samples, int? tokens)
+    {
+        if (samples is < 1 or > ServeOptions.MostSamples || tokens is < 1 or > MostTokens)
+            throw new UserError($"samples are from 1 to {ServeOptions.MostSamples}, and tokens from 1 to {MostTokens}");
+    }
+
+    public static Task<PromptFile> Receive(HttpContext http, string name, string column)
+    {
+        http.Features.GetRequiredFeature<IHttpMaxRequestBodySizeFeature>().MaxRequestBodySize = LongestFile;
+        var columns = column == "" ? null : new ColumnPaths { Prompt = column };
+        return PromptFile.Receive(http.Request.Body, name, columns, http.RequestAborted);
+    }
+
     private static async Task<IResult> Submit(HttpContext http, RunCatalog catalog, TimeProvider time, string model = "",
         int samples = 8, int? tokens = null, string name = "prompts", string column = "")
     {
         var allowed = (await AllowedModels(http.RequestServices)).Find(known => known.Name == model)?.Model
             ?? throw new ForbiddenException($"the operator has not allowed the model '{model}': --serve NAME=MODEL allows one");
-        if (samples is < 1 or > ServeOptions.MostSamples || tokens is < 1 or > MostTokens)
-            throw new UserError($"samples are from 1 to {ServeOptions.MostSamples}, and tokens from 1 to {MostTokens}");
+        CheckSizes(samples, tokens);
         allowed = new JudgeChoice().AppliedTo(allowed, isNeeded: samples > 1) with
         {
             Sampling = allowed.Sampling with { MaxNewTokens = tokens ?? allowed.Sampling.MaxNewTokens },
         };
-        http.Features.GetRequiredFeature<IHttpMaxRequestBodySizeFeature>().MaxRequestBodySize = LongestFile;
-        using var prompts = await PromptFile.Receive(http.Request.Body, name, column == "" ? null : new ColumnPaths { Prompt = column },
-            http.RequestAborted);
+        using var prompts = await Receive(http, name, column);
         var plan = BatchPlan.Of(new BatchModel(model, allowed, samples)) with { Seed = 1 };
         var id = await catalog.Grains!.StartBatch(prompts, prompts.Check(() => allowed), plan, FileRoutes.OwnerOf(http),
             time.GetUtcNow(), http.RequestAborted);

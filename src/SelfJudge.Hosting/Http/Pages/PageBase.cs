@@ -75,6 +75,18 @@ public sealed partial class ClusterPage;
 /// <summary>The current activity of one prompt grain, or its result in a batch.</summary>
 public sealed partial class PromptPage;
 
+/// <summary>A run's prompt, from its samples to the step that learned from it.</summary>
+public sealed partial class RunPromptPage;
+
+/// <summary>The prompts that a run has kept, with their answers.</summary>
+public sealed partial class RunPromptsPage;
+
+/// <summary>Who did what for a prompt, and when.</summary>
+public sealed partial class PromptTimeline;
+
+/// <summary>The runs that a run continues.</summary>
+public sealed partial class LineageCard;
+
 /// <summary>A batch: its progress, grains and answers.</summary>
 public sealed partial class BatchPage;
 

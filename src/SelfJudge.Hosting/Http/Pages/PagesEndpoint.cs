@@ -24,6 +24,8 @@ internal static class PagesEndpoint
         pages.MapGet("/runs/{run}", async (string run, HttpRequest request, RunCatalog runs) => PageRenderer.IsAskedFor(request)
             ? await renderer.Answer<RunPage>(request) : Results.Json(RunsEndpoint.Described(await runs.Find(run))));
         pages.MapGet("/runs/{run}/bracket", renderer.Answer<BracketPage>);
+        pages.MapGet("/runs/{run}/prompt", renderer.Answer<RunPromptPage>);
+        pages.MapGet("/runs/{run}/prompts", renderer.Answer<RunPromptsPage>);
         pages.MapGet("/runs/{run}/samples", renderer.Answer<SamplesPage>);
         pages.MapGet("/runs/{run}/judge", renderer.Answer<JudgePage>);
         pages.MapGet("/runs/{run}/label", renderer.Answer<LabelPage>);
@@ -31,6 +33,7 @@ internal static class PagesEndpoint
         pages.MapAssets();
         app.MapCluster(options);
         app.MapNewBatches(options);
+        app.MapLearning(options);
     }
 
     public static void MapAssets(this IEndpointRouteBuilder pages)

@@ -2,6 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using SelfJudge.Abstractions;
 using SelfJudge.Grains.Runs;
@@ -10,6 +11,7 @@ using SelfJudge.Preferences.Recipes;
 using SelfJudge.Preferences.Serialization;
 using SelfJudge.Runs.Folders;
 using SelfJudge.Runs.Logs;
+using SelfJudge.Runs.Teaching;
 
 namespace SelfJudge.Hosting;
 
@@ -53,10 +55,18 @@ internal static partial class RunsEndpoint
                     var (found, caller) = (await runs.Find(run), CallerOf(context));
                     if (found.IsLive)
                         throw new RunFolderException($"run {run} is under way: cancel it first");
-                    new RunRemoval(found.Folder, keepsResult: verb == "prune").Remove();
+                    var removal = new RunRemoval(found.Folder, keepsResult: verb == "prune");
+                    if (verb == "delete")
+                        KeptLabels.Save(found.Folder);
+                    removal.Remove();
                     LogRemoved(audit, caller.Name, verb, run);
                 });
     }
+
+    /// <summary>Starts a run within its caller's quota.</summary>
+    public static Task<IResult> Begin(Recipe recipe, RunFolder folder, HttpContext context, IGrainFactory grains) =>
+        Begin(new NewRun(RecipeFile.Render(recipe), folder.Path), CallerOf(context), grains,
+            context.RequestServices.GetRequiredService<ILogger<NewRun>>());
 
     private static async Task<IResult> Begin(NewRun run, Caller caller, IGrainFactory grains, ILogger audit)
     {

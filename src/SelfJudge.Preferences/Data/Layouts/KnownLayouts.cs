@@ -61,6 +61,7 @@ internal static class KnownLayouts
             row => RowComparison.Of([new Turn(Role.User, row.Value("question") is { ValueKind: JsonValueKind.Object } question
                 ? question.Text("full_text") : row.Text("question"))], row.Text("answer_0"), row.Text("answer_1"),
                 row.Number("score_0") - row.Number("score_1"))) { Keys = ["full_text"] },
+        TournamentRows.Layout,
         LabelExports.LabelStudio,
         LabelExports.Argilla,
         MessageTrees.Trees,

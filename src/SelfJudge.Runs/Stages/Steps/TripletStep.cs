@@ -17,6 +17,9 @@ internal sealed record TripletStep(IReadOnlyList<TripletBatch> Batches, IReadOnl
     /// <summary>What it learns from a teacher; null if the stage has none.</summary>
     public Lesson? Lesson { get; private init; }
 
+    /// <summary>As <see cref="ScoreScale.Pace"/>.</summary>
+    public double? Pace { get; private init; }
+
     public IReadOnlyList<KeyValuePair<string, double>> Figures { get; private init; } = [];
 
     /// <param name="version">The policy's version, by which on-policy methods check staleness.</param>
@@ -48,6 +51,7 @@ internal sealed record TripletStep(IReadOnlyList<TripletBatch> Batches, IReadOnl
         return new TripletStep(batches, fresh, stale, objective)
         {
             Lesson = lesson,
+            Pace = scale?.Pace,
             Figures = scale is null ? [] : [new(KlControl.Beta, scale.Beta), new(KlControl.Spread, scale.Spread)],
         };
     }

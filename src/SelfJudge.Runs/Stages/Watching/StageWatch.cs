@@ -12,6 +12,7 @@ internal sealed class StageWatch
 
     private const int MostEqualSteps = 3;
 
+    private readonly Recipe _recipe;
     private readonly StageRecipe _stage;
     private readonly bool _watchesJudge;
     private readonly DriftWatch? _drift;
@@ -21,12 +22,16 @@ internal sealed class StageWatch
     private string? _equalScores;
 
     /// <param name="earlier">The steps that the stage has made already.</param>
-    public StageWatch(Recipe recipe, StageRecipe stage, IEnumerable<MetricsRow> earlier)
+    /// <param name="inherited">Where the run that this one continues has ended.</param>
+    public StageWatch(Recipe recipe, StageRecipe stage, IEnumerable<MetricsRow> earlier, KlState? inherited = null)
     {
+        _recipe = recipe;
         _stage = stage;
         _watchesJudge = JudgeAlarm.IsWatched(recipe, stage);
         _drift = recipe.StopsOnDrift(stage) ? new DriftWatch(stage) : null;
-        Distance = recipe.KlOf(stage) is { } target ? new KlControl(stage, target) : null;
+        Distance = recipe.KlOf(stage) is { } target ? new KlControl(stage, target, recipe.Rules.DampsDistance) : null;
+        if (inherited is not null)
+            Distance?.Continue(inherited);
         foreach (var step in earlier)
             Add(step);
     }
@@ -44,7 +49,13 @@ internal sealed class StageWatch
     public JudgeAlarm? StoppingAlarm => _stage.StopOnAlarm ? Alarm : null;
 
     /// <summary>The steps that the stage makes. After an alarm it makes one more, whose samples are already being drawn.</summary>
-    public int Steps => new[] { _stage.Steps, StoppingAlarm?.Step + 1, Drift?.Step + 1 }.Min()!.Value;
+    public int Steps => _recipe.Batch is null ? Math.Min(_stage.Steps, AlarmStep + 1 ?? int.MaxValue) : _stage.Steps;
+
+    /// <summary>Whether an alarm has ended a batch's learning. Its remaining steps only answer.</summary>
+    public bool OnlyAnswers => _recipe.Batch is not null && AlarmStep is not null;
+
+    /// <summary>The step whose alarm ends the learning; null if there is none.</summary>
+    public int? AlarmStep => new[] { StoppingAlarm?.Step, Drift?.Step }.Min();
 
     /// <summary>The step whose model the stage leaves; null for the last.</summary>
     public int? SelectedStep => Chosen ?? (Drift is null ? null : _drift!.SoundStep);
@@ -54,6 +65,8 @@ internal sealed class StageWatch
 
     /// <summary>What the user is told of an alarm; null if none was raised.</summary>
     public string? Warning => Drift is not { } drift ? Alarm?.Describe(_stage) ?? _equalScores
+        : OnlyAnswers ? $"{_stage.Name}, step {drift.Step}: the samples drift ({drift}). Learning ends, and the model "
+            + $"of step {SelectedStep} answers the rest"
         : $"{_stage.Name}, step {drift.Step}: the samples drift ({drift}). The stage ends with the next step, and goes back to the model "
             + $"of step {SelectedStep}";
 
@@ -66,6 +79,9 @@ internal sealed class StageWatch
 
     public void Add(MetricsRow step)
     {
+        // The few prompts of a batch's short last step would count as much as a whole step's.
+        if (OnlyAnswers || step.StageStep > 1 && _recipe.PromptsAt(_stage, step.StageStep) < _stage.Prompts)
+            return;
         _drift?.Add(step);
         Distance?.Add(step);
         _equalSteps = step.Values.GetValueOrDefault(GraderScores.Equal) == 1 ? _equalSteps + 1 : 0;

@@ -1,0 +1,24 @@
+using SelfJudge.Runs.Folders;
+using SelfJudge.Runs.Logs;
+
+namespace SelfJudge.Client.Jobs;
+
+/// <summary>Prints the line of runs that led to a model.</summary>
+internal static class LineageView
+{
+    /// <summary>Prints nothing for a run that continues no other.</summary>
+    public static void Print(RunFolder folder)
+    {
+        if (Lineage.Find(folder) is not { } line)
+            return;
+        Tables.Print(["run", "prompts", "labels", "score", "distance"], line.Runs().Select(string[] (run) =>
+            [run.Name, $"{run.Prompts:N0}", $"{run.Labels:N0}", $"{run.Score:0.00}", $"{run.Distance:0.0}"]), yielding: 0);
+        foreach (var (place, prompt) in line.Prompts.Index())
+        {
+            Console.WriteLine();
+            Console.Out.WriteWrapped(prompt);
+            foreach (var run in line.Runs().Where(run => place < run.Answers.Count))
+                Console.Out.WriteWrapped($"  {run.Name}: {run.Answers[place].ReplaceLineEndings(" ").Trim()}");
+        }
+    }
+}

@@ -1,0 +1,38 @@
+using SelfJudge.Answering;
+using SelfJudge.Modeling.Checkpoints;
+using SelfJudge.Preferences.Recipes;
+
+namespace SelfJudge.Client.Recipes;
+
+/// <summary>The judge that a model's folder brings to a new run.</summary>
+internal static class TaughtJudge
+{
+    /// <summary>The settings by which a model's probe goes on judging; none if it has learned no labels.</summary>
+    /// <exception cref="UserError">The model that the probe reads is gone.</exception>
+    public static string[] Settings(string model)
+    {
+        if (ProbeFile.Find(model) is not { Preference.Pairs: var pairs } probe)
+            return [];
+        if (!Directory.Exists(probe.ReaderPath))
+            throw new UserError($"the probe of {model} reads {probe.ReaderPath}, which is gone: put that model back, "
+                + "or drop the probe with --set judge.probe.from=null");
+        Notes.Say($"the probe of {model} goes on judging, with its {pairs:N0} labelled pairs; "
+            + "--set judge.probe.from=null drops it");
+        return
+        [
+            $"judge.probe.from={RunRecipe.Quoted(model)}", $"judge.probe.reader={RunRecipe.Quoted(probe.ReaderPath)}",
+            $"judge.probe.relevance={probe.RelevanceWeight}", $"judge.probe.likelihood={probe.LikelihoodWeight}",
+        ];
+    }
+
+    public static void NoteIfDropped(Recipe recipe)
+    {
+        if (recipe is not { Continues: null, Judge.Probe.From: null, Model.Path: { } model })
+            return;
+        if (ProbeFile.Find(model)?.Preference is { Pairs: var pairs })
+            RunRecipe.Warn($"this run does not keep the model's probe, which has learned {pairs:N0} pairs. To keep it, "
+                + "continue its run: align --model RUN");
+        else if (recipe.ProbeReader is not null && JudgeCard.Read(model) is not null)
+            Notes.Say("note: a new probe judges this run. If the model was taught to judge, --judge-form pointwise asks it");
+    }
+}

@@ -1,0 +1,172 @@
+using System.IO.Hashing;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using SelfJudge.Answering.Graders;
+using SelfJudge.Answering.Models;
+using SelfJudge.Modeling.Checkpoints;
+using SelfJudge.Modeling.Files;
+using SelfJudge.Preferences.Methods;
+using SelfJudge.Preferences.Recipes;
+using SelfJudge.Preferences.Sampling;
+using SelfJudge.Runs.Continuing;
+using SelfJudge.Runs.Folders;
+using SelfJudge.Runs.Logs;
+using SelfJudge.Runs.Models;
+
+namespace SelfJudge.Answering.Answers;
+
+/// <summary>What a user may choose for a learning batch. All else is as in the run that it continues.</summary>
+internal sealed record LearningChoices(int? Samples, double? Kl, SamplingOptions Sampling, ulong? Seed = null);
+
+/// <summary>A run that answers a batch of prompts and learns from their tournaments, seen as a batch.</summary>
+internal sealed class LearningBatch(RunFolder folder, Recipe recipe)
+{
+    public RunFolder Folder => folder;
+
+    public Recipe Recipe => recipe;
+
+    /// <summary>The prompts that are answered for good. A step without a checkpoint may still be repeated.</summary>
+    public int Answered => File.Exists(folder.Result) ? recipe.Batch!.Prompts : (int)Math.Min(recipe.Batch!.Prompts,
+        (Directory.Exists(folder.Checkpoints) ? new CheckpointStore(folder.Checkpoints, 0).NewestStep ?? 0 : 0) * OfStep);
+
+    private int OfStep => recipe.Stages[0].Prompts;
+
+    /// <summary>Null if the run is no learning batch.</summary>
+    public static LearningBatch? Of(RunFolder? run) =>
+        run is not null && File.Exists(run.BatchPrompts) ? new(run, RecipeFile.LoadOfRun(run.Recipe)) : null;
+
+    /// <summary>Checks the prompts and makes the run's recipe. It writes nothing.</summary>
+    /// <returns>The batch, and the rows to give to <see cref="Store"/>.</returns>
+    /// <exception cref="UserError">The earlier run has nothing to learn from, or the choices do not fit it.</exception>
+    public static (LearningBatch Batch, IEnumerable<BatchPrompt> Rows) Plan(Continuation earlier, RunFolder folder,
+        PromptFile prompts, LearningChoices choices)
+    {
+        if (!earlier.HasJudge)
+            throw NoJudge(earlier.Run.Name);
+        var next = earlier.Next(needsWinner: true);
+        var stage = StageOf(next, choices, earlier.Run.Name);
+        // Only its template and length are used, so the earlier run need not have its weights yet.
+        var model = new SubmittedModel(folder.Name, RunModels.Chain("", next, folder, null), [], choices.Sampling)
+            .GradedBy(next.Judge.Graders);
+        prompts.Check(() => model);
+        var rows = prompts.Read(model);
+        GraderSet.CheckRows(next.Judge.Graders.IntersectBy(next.TrainingGraders(), g => g.Name), BatchPrompt.Asked(rows));
+        var count = BatchPrompt.Asked(rows).Count();
+        var recipe = next with
+        {
+            Seed = choices.Seed ?? next.Seed,
+            Batch = new()
+            {
+                Name = NamedModel.ShortName(prompts.Name),
+                Prompts = count,
+                MaxNewTokens = choices.Sampling.MaxNewTokens,
+            },
+            Sampling = choices.Sampling with { MaxNewTokens = next.Sampling.MaxNewTokens },
+            Stages = [stage with { Steps = 1 + (count - 1) / stage.Prompts }],
+        };
+        recipe = RecipeFile.With(recipe, $"continuing {earlier.Run.Name}", []);
+        earlier.CheckDistance(recipe);
+        return (new LearningBatch(folder, recipe), rows);
+    }
+
+    public static UserError NoJudge(string model) =>
+        new($"a batch teaches a run that has a judge, and {model} is none. Make one with 'align --model {model}' and "
+            + "--data, --teacher or --grader, and name that run");
+
+    /// <summary>Makes the run's folder, from which any process can then start or resume it.</summary>
+    public void Store(IEnumerable<BatchPrompt> rows)
+    {
+        RunMarker.Claim(folder, RunMarker.Run);
+        // Two submissions may have chosen the same name.
+        using var held = new FileStream(folder.Lock, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
+        if (File.Exists(folder.Recipe))
+            throw new UserError($"{folder.Path} holds a run already: give the new run another name");
+        JsonLines.Write(folder.BatchPrompts, rows, PromptResult.Json);
+        AtomicFolder.WriteFile(folder.Recipe, RecipeFile.Render(recipe));
+    }
+
+    public IEnumerable<BatchPrompt> Prompts() => JsonLines.Read<BatchPrompt>(folder.BatchPrompts, PromptResult.Json);
+
+    /// <summary>Each row of the file, with the step that answers it and its place there.</summary>
+    public IEnumerable<(int Index, BatchPrompt Prompt, int Step, int Place)> Places()
+    {
+        var asked = 0;
+        foreach (var (index, prompt) in Prompts().Index())
+        {
+            yield return (index, prompt, 1 + asked / OfStep, asked % OfStep);
+            asked += prompt.Error is null ? 1 : 0;
+        }
+    }
+
+    /// <summary>The rows that are done, in the order of the file.</summary>
+    /// <exception cref="InvalidDataException">An answer has been lost.</exception>
+    public IEnumerable<(BatchPrompt Prompt, PromptResult Result)> Results()
+    {
+        var job = $"{XxHash64.HashToUInt64(File.ReadAllBytes(folder.Recipe)):x16}";
+        var left = Answered;
+        using var played = TournamentLog.Read(folder).GetEnumerator();
+        foreach (var (index, prompt, step, place) in Places())
+            if (prompt.Error is not null)
+                yield return (prompt, PromptResult.Unanswered(job, index, prompt));
+            else if (left-- == 0)
+                yield break;
+            else if (played.MoveNext() && (played.Current.Step, played.Current.PromptIndex) == (step, place))
+                yield return (prompt, ResultOf(job, index, prompt, played.Current));
+            else
+                throw new InvalidDataException($"{folder.Tournaments} lacks the answer of row {index}: put it back");
+        if (left > 0)
+            throw new InvalidDataException($"{folder.BatchPrompts} lacks {left} of its prompts: put it back");
+    }
+
+    /// <summary>The rows that are done, as lines of a file in some form.</summary>
+    public async Task<(AnswerFile File, IAsyncEnumerable<string> Lines)> LinesOf(string? path, AnswerForm form,
+        bool? keepsSeparator = null)
+    {
+        var columns = Prompts().SelectMany(prompt => InputTable.RowOf(prompt).EnumerateObject().Select(c => c.Name));
+        var column = AnswerFile.Free("policy_version", [.. columns.Distinct()]);
+        var done = Results().Select(row => (Prompt: Versioned(row.Prompt, row.Result.PolicyVersion), row.Result));
+        var count = Results().Count();
+        var all = done.Take(count).Select(row => row.Prompt).Concat(Prompts().Skip(count).Select(p => Versioned(p, 0)));
+        var file = await AnswerFile.Of(path, form, all.ToAsyncEnumerable(), keepsSeparator);
+        return (file, done.Take(count).Select(row => file.LineOf(row.Prompt, row.Result)).ToAsyncEnumerable());
+
+        BatchPrompt Versioned(BatchPrompt prompt, long? version)
+        {
+            var cells = JsonObject.Create(InputTable.RowOf(prompt))!;
+            cells[column] = version;
+            return prompt with { Columns = JsonSerializer.SerializeToElement(cells) };
+        }
+    }
+
+    private static StageRecipe StageOf(Recipe next, LearningChoices choices, string earlier)
+    {
+        var stage = next.Stages[0] with { Samples = choices.Samples ?? next.Stages[0].Samples };
+        if (choices.Kl is { } kl)
+            stage = stage with { Kl = kl, Loss = new(), Labels = new() };
+        if (stage.Kl == 0)
+            throw new UserError($"at a distance of 0, {earlier} learns nothing: give --kl 5, or leave out --learn");
+        return stage.Samples > 1 && choices.Sampling.Temperature > 0 ? stage
+            : throw new UserError("a batch learns from samples that differ: give --samples 2 or more, and a "
+                + "--temperature above 0");
+    }
+
+    private static PromptResult ResultOf(string job, int index, BatchPrompt prompt, TournamentRow row)
+    {
+        var bracket = row.Bracket!;
+        var winner = row.Samples[bracket.Champion];
+        var samples = row.Samples.Select(s => new CompletionResult(s.Text, s.Seed, s.Finish, s.Tokens, s.LogProb)
+        {
+            Score = s.Score,
+            Thoughts = s.Thoughts,
+            Response = s.Response,
+        });
+        return new(index, job, prompt.Turns, winner.Text, bracket.Champion, [.. samples], bracket.Seeding,
+            [.. bracket.Matches.Select(MatchResult.Of)])
+        {
+            Id = prompt.Id,
+            PromptCut = prompt.IsCut,
+            PolicyVersion = winner.PolicyVersion,
+            Step = row.Step,
+        };
+    }
+}

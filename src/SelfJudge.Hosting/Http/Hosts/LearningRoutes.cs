@@ -1,0 +1,90 @@
+using System.Text.Json;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using SelfJudge.Abstractions;
+using SelfJudge.Answering;
+using SelfJudge.Answering.Answers;
+using SelfJudge.Hosting.Access;
+using SelfJudge.Preferences.Data;
+using SelfJudge.Preferences.Recipes;
+using SelfJudge.Runs.Continuing;
+using SelfJudge.Runs.Folders;
+
+namespace SelfJudge.Hosting;
+
+/// <summary>Starts a learning batch, and hands out tournaments as answers or as preference pairs.</summary>
+internal static class LearningRoutes
+{
+    public static void MapLearning(this WebApplication app, ServerOptions options)
+    {
+        app.Private(AccessRole.Submit, options).MapPost("/batches/learn",
+            ([AsParameters] Form form, HttpContext http, RunCatalog catalog) => Submit(form, http, catalog, options));
+        var looking = app.Private(AccessRole.Look, options);
+        looking.MapGet("/runs/{run}/results", Answers);
+        looking.MapGet("/runs/{run}/pairs", async (string run, HttpResponse response, RunCatalog catalog) => await Pairs(
+            response, (await BatchOf(run, catalog)).Results().Select(row => row.Result.ToJson()).ToAsyncEnumerable()));
+        looking.MapGet("/batches/{batch}/pairs", async (string batch, HttpResponse response, RunCatalog catalog) =>
+            await Pairs(response, await catalog.FindBatch(batch) is { Endpoint: null } found
+                ? catalog.Grains!.ResultsOf(found).Select(result => result.Lines[0])
+                : throw new UserError("only a batch of prompts keeps its tournaments")));
+    }
+
+    private static async Task<IResult> Submit(Form form, HttpContext http, RunCatalog catalog, ServerOptions options)
+    {
+        if (catalog is not { TakesRuns: true, Grains: { } grains })
+            throw new UserError("this server starts no runs: use the page of 'cluster up', or 'submit --learn'");
+        if (FolderName.FindProblem(form.Learn) is { } problem)
+            throw new UserError($"the new run's name: {problem}");
+        NewBatchRoute.CheckSizes(form.Samples, form.Tokens);
+        var earlier = new Continuation((await catalog.Find(form.Model)).Folder);
+        // A request never names a path: the new run lies beside the one that it continues.
+        var folder = new RunFolder(Path.GetFullPath(Path.Combine(earlier.Run.Path, "..", form.Learn)));
+        using var prompts = await NewBatchRoute.Receive(http, form.Name, form.Column);
+        var sampling = earlier.Earlier.Answering.With(new() { MaxNewTokens = form.Tokens });
+        var (batch, rows) = LearningBatch.Plan(earlier, folder, prompts, new(form.Samples, form.Kl, sampling));
+        options.Roots?.Check(new RunRequest(RecipeFile.Render(batch.Recipe), folder.Path));
+        if (Path.Exists(folder.Path))
+            throw new UserError($"'{form.Learn}' is there already: give the new run another name");
+        batch.Store(rows);
+        try
+        {
+            await RunsEndpoint.Begin(batch.Recipe, folder, http, grains);
+        }
+        catch (Exception e) when (e is UnauthorizedAccessException or RecipeException)
+        {
+            new RunRemoval(folder, keepsResult: false).Remove();
+            throw;
+        }
+        if (catalog.IsLocalCluster)
+            KnownRuns.Note(folder);
+        return Results.Accepted($"/runs/{Uri.EscapeDataString(folder.Id)}", new { run = folder.Id });
+    }
+
+    private static async Task Answers(string run, string? form, HttpResponse response, RunCatalog catalog)
+    {
+        var batch = await BatchOf(run, catalog);
+        var (file, lines) = await batch.LinesOf(null, form switch
+        {
+            null => AnswerForm.Full,
+            "short" => AnswerForm.Short,
+            "csv" => AnswerForm.Csv,
+            _ => throw new UserError("form: write short or csv"),
+        });
+        await (file.Header is null ? response.WriteLines(lines)
+            : response.WriteLines(lines.Prepend('\uFEFF' + file.Header), "text/csv"));
+    }
+
+    private static Task Pairs(HttpResponse response, IAsyncEnumerable<string> results) =>
+        response.WriteLines(results.SelectMany(TournamentRows.PairsOf).Select(pair => JsonSerializer.Serialize(new
+        {
+            prompt = TurnColumns.Of(pair.Prompt),
+            chosen = TurnColumns.OfResponse(pair.Chosen),
+            rejected = TurnColumns.OfResponse(pair.Rejected),
+        }, PromptResult.Json)));
+
+    private static async Task<LearningBatch> BatchOf(string run, RunCatalog catalog) =>
+        LearningBatch.Of((await catalog.Find(run)).Folder) ?? throw new NotFoundException($"run {run} is no batch");
+
+    private sealed record Form(string Model = "", string Learn = "", int? Samples = null, int? Tokens = null,
+        double? Kl = null, string Name = "prompts", string Column = "");
+}
