@@ -8,6 +8,7 @@ using SelfJudge.Hosting;
 using SelfJudge.Preferences.Evaluation;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Runs.Folders;
+using SelfJudge.Runs.Graders;
 
 namespace SelfJudge.Client.Train;
 
@@ -126,5 +127,6 @@ internal static class RunExecutor
 
     private static string WhatNext(RunStatus status, RunFolder folder) => status.CanResume
         ? $"fix the cause, then go on with: {PastedCommand.Of("resume", folder.Path)}"
+            + (FailedRow.IsNamedIn(status.Message) ? $"\nif you mend that row, first delete {folder.Data}" : "")
         : "a resumed run would fail again: start one with other settings, in another folder";
 }

@@ -35,6 +35,7 @@ public static class ModelConversion
             WrittenConfigs.Write(temporary, ModelFolder.WithEndOf(adapter, model, config), model, bf16 ? "bfloat16" : "float32");
             foreach (var file in TokenizerFiles.Where(f => File.Exists(Path.Combine(model, f))))
                 File.Copy(Path.Combine(model, file), Path.Combine(temporary, file));
+            TokenizerSettings.CopyToolTemplate(model, temporary);
             HuggingFaceFiles.Complete(temporary, config);
             if (adapter is not null)
                 HuggingFaceFiles.SetChatTemplate(temporary, TokenizerSettings.Read(adapter).ChatTemplate?.Source);

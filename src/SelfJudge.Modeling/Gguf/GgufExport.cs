@@ -39,6 +39,9 @@ public static class GgufExport
             keys.Add(key, value);
         if (((adapter is null ? null : ModelFolder.FindChatTemplate(adapter)) ?? ModelFolder.FindChatTemplate(model)) is { } template)
             keys.Add("tokenizer.chat_template", template.Source);
+        if (Tokenizers.TokenizerSettings.Read(model) is { ToolTemplate: { } forTools } own
+            && (adapter is null || ModelFolder.FindChatTemplate(adapter) is not { } taught || taught.Source == own.ChatTemplate?.Source))
+            keys.Add("tokenizer.chat_template.tool_use", forTools);
         if (JudgeCard.Pack(adapter ?? model) is { } judge)
             keys.Add(GgufFolder.JudgeKey, judge);
         using var weights = ModelFolder.OpenWeights(model, config);

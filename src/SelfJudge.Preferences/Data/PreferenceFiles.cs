@@ -183,7 +183,8 @@ public static class PreferenceFiles
             return false;
         }
         bool IsPrompt(JsonElement row) => layouts.Of(row) == KnownLayouts.Prompts
-            && (row.Has("prompt") || row.Has("instruction") || KnownLayouts.OpenDialogue(row) is not null)
+            && (row.Has("prompt") || row.Has("instruction") || KnownLayouts.OpenDialogue(row) is not null
+                || layouts.HasEmptyPrompt(row))
             && !Array.Exists(responses ?? ["chosen", "rejected", "completion", "output"], key => row.Has(key));
         // Rows that cannot be read at all are reported by whoever reads them.
         var verdicts = first.Select(row => Understood(row, json => Tuple.Create(IsPrompt(layouts.Normalize(json, _ => { }))), out _))

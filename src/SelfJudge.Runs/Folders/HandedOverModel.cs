@@ -44,6 +44,7 @@ public static class HandedOverModel
         {
             foreach (var file in Directory.GetFiles(run.OutputOf(recipe, stage)))
                 File.Copy(file, Path.Combine(copy, Path.GetFileName(file)));
+            Modeling.Tokenizers.TokenizerSettings.CopyToolTemplate(run.OutputOf(recipe, stage), copy);
         });
     }
 }

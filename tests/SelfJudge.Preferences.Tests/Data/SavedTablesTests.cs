@@ -36,6 +36,7 @@ public sealed class SavedTablesTests : IDisposable
     [Theory]
     [InlineData("a.csv", "prompt\nWell,\n# a, b\n\"Go\", he said\n\"c,\r\nd\",", "Well,|# a, b|\"Go\", he said|c,\r\nd")]
     [InlineData("a.csv", "id, prompt\n1, \"a, b\"\n2, \"Go\" he said", "a, b|\"Go\" he said")]
+    [InlineData("a.csv", "id,prompt\n1, \"tis\n2,b", " \"tis|b")]
     [InlineData("a.txt", "Tasks\nid\tPrompt\n1\ta", "a")]
     [InlineData("a.txt", "Prompt\na, b", "a, b")]
     [InlineData("a.txt", "Define cue, prompt, hint\n# a, b, c\nprompt", "Define cue, prompt, hint|# a, b, c|prompt")]

@@ -79,8 +79,9 @@ internal sealed record CsvDialect(string File, char Delimiter)
     // Many programs write tabs without quoting. Such a file has lines of equally many cells, and unreadable quotes.
     private bool IsUnquoted(int header)
     {
-        var tabs = TextLines.Of(File).Skip(header).Where(line => line != "").Select(line => line.AsSpan().Count('\t'));
-        if (Delimiter != '\t' || tabs.Distinct().Skip(1).Any())
+        var lines = TextLines.Of(File).Skip(header).Where(line => line != "");
+        var tabs = lines.Select(line => line.AsSpan().Count('\t'));
+        if (Delimiter != '\t' || !ReadsAsBefore && lines.FirstOrDefault() is ['"', ..] || tabs.Distinct().Skip(1).Any())
             return false;
         try
         {

@@ -23,8 +23,9 @@ internal sealed class CsvScanner(string file, CsvDialect dialect) : IDisposable
         _number++;
         // Files that were joined have a byte order mark each.
         _line = dialect.ReadsAsBefore ? line : line.TrimStart('\uFEFF');
+        // Excel's hint at the delimiter counts as a blank row.
         if (_number == 1 && _line is ['s', 'e', 'p', '=', _, ..])
-            return new TableRecord([]);
+            return new TableRecord(Array.ConvertAll(_line.Split(dialect.Delimiter), _ => ""));
         var hasHash = _line.StartsWith('#');
         if (hasHash && (dialect.ReadsAsBefore ? dialect.HasQuotes : dialect.HasCommentsOnTop && !_hasBegun))
             return new TableRecord([]) { IsComment = true };
@@ -68,6 +69,8 @@ internal sealed class CsvScanner(string file, CsvDialect dialect) : IDisposable
         var closing = ClosingQuote(opening + 1);
         // A typed text may merely begin with a quotation.
         if ((opening > _at || dialect.HasOneColumn) && closing >= 0 && !EndsCell(closing))
+            return null;
+        if (opening > _at && closing < 0 && !dialect.DropsBlanks)
             return null;
         var text = new StringBuilder();
         for (_at = opening + 1; closing < 0; closing = ClosingQuote(0))

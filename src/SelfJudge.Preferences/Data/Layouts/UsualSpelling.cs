@@ -9,6 +9,7 @@ namespace SelfJudge.Preferences.Data;
 /// </summary>
 internal static class UsualSpelling
 {
+    private static readonly string[] RoleKeys = ["role", "from"];
     private static readonly Func<JsonNode?, JsonNode?>[] Changes = [WithUsualRoles, WithPlainAnswers];
 
     /// <exception cref="KeyNotFoundException">The layout refuses the rows in every spelling.</exception>
@@ -29,7 +30,7 @@ internal static class UsualSpelling
     private static JsonNode? WithUsualRoles(JsonNode? node)
     {
         if (node is JsonObject turn && (turn["content"] ?? turn["value"]) is not null)
-            foreach (var key in new[] { "role", "from" }.Where(key => turn[key] is JsonValue))
+            foreach (var key in RoleKeys.Where(key => turn[key] is JsonValue))
                 turn[key] = $"{turn[key]}".ToLowerInvariant() switch
                 {
                     "user" or "human" => "user",
