@@ -52,6 +52,16 @@ public sealed class SubmissionTests : IDisposable
     }
 
     [Fact]
+    public void A_file_goes_on_with_the_rules_of_the_probe_that_began_it()
+    {
+        var model = Model with { Probe = new() };
+        var earlier = new Answerer(model, new SamplingOptions(0.7), 2, 1, new()).Job;
+        Assert.NotEqual(earlier, Of(model: model).Job);
+        System.IO.File.WriteAllText(File, $$"""{"index":0,"job":"{{earlier}}"}""");
+        Assert.Equal(earlier, Of(model: new JudgeChoice().AppliedTo(model)).Job);
+    }
+
+    [Fact]
     public async Task A_result_keeps_the_id_of_its_prompt()
     {
         System.IO.File.WriteAllLines(_folder.In("in.jsonl"),

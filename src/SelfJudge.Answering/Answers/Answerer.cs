@@ -48,7 +48,7 @@ internal sealed class Answerer(SubmittedModel model, SamplingOptions sampling, i
 
     /// <summary>A client for the model with this prior, not opened yet.</summary>
     public ModelClient Client(IGrainFactory grains) =>
-        new(grains, (samples > 1 ? new JudgeChoice().AppliedTo(model) : model with { Probe = null }) with { Prior = prior });
+        new(grains, (samples > 1 ? new JudgeChoice().WithReader(model) : model with { Probe = null }) with { Prior = prior });
 
     /// <summary>The samples that <c>Play</c> would draw, unjudged.</summary>
     public Task<SampleResponse> Sample(ModelClient client, int index, IReadOnlyList<Turn> prompt, CancellationToken cancellation) =>

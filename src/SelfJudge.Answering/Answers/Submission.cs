@@ -16,7 +16,9 @@ internal sealed class Submission(IReadOnlyList<IReadOnlyList<Turn>> prompts, Sub
     // Prompts under way: few at first, so that results come early, and more with each result until they fill a host's batches.
     private const int FirstWindow = 16, Window = 128;
 
-    private readonly Answerer _answerer = new(model, sampling, samples, seed, prior);
+    private readonly Answerer _answerer = new(
+        BegunJob.ModelOf(output, model, own => new Answerer(own, sampling, samples, seed, prior).Job),
+        sampling, samples, seed, prior);
 
     /// <summary>The same in every line of its file.</summary>
     public string Job => _answerer.Job;

@@ -223,8 +223,9 @@ internal sealed class ModelStore(ModelHostOptions options, HostDevice device, Ti
         var ending = new PromptEncoder(text, dialogue, config.MaxPositionEmbeddings).EosToken;
         var ends = config.EosTokenIds.Union(ModelFolder.ReadGenerationEos(folder)).Append(ending).Distinct();
         config = config with { EosTokenIds = [.. ends] };
+        var files = new WeightFiles(folder);
         var weights = ReadWeights(folder, config);
-        return NewModel(id, new SharedWeights(weights) { Hash = new(() => ProbeFile.HashOfReader(folder)) }, null, text, dialogue);
+        return NewModel(id, new SharedWeights(weights) { Hash = new(files.Hash) }, null, text, dialogue);
     }
 
     private DecoderWeights ReadWeights(string folder, DecoderConfig config)
