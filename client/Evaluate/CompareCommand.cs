@@ -89,7 +89,7 @@ internal static class CompareCommand
             var named = (parse.GetValue(judge.Judge), graded) switch
             {
                 (null, []) => throw new UserError("Option '--judge' is required."),
-                (null, _) => NamedJudge.Of(graded),
+                (null, _) => judge.WithLimits(parse, NamedJudge.Of(graded)),
                 (_, []) => judge.Resolve(parse, parse.GetValue(template)),
                 _ => throw new UserError("--judge and --grader contradict each other: name one of them"),
             };
@@ -124,7 +124,10 @@ internal static class CompareCommand
                 Terminal.Data.WriteLine(result.ToJson());
             else
                 ComparisonView.Print(result, file);
-            return RunExecutor.Succeeded;
+            // Identical answers tie without the judge.
+            var isUnjudged = result.Result is { NoVerdicts: > 0 } all && all.NoVerdicts + all.Identical == all.Prompts;
+            return !isUnjudged ? RunExecutor.Succeeded
+                : throw new UserError($"the judge gave no verdict on any pair: read {file}, and name another judge and file");
         });
         return command;
     }

@@ -1,4 +1,5 @@
 using System.Reflection;
+using System.Text.Json;
 using SelfJudge.Abstractions;
 using SelfJudge.Answering;
 using SelfJudge.Answering.Answers;
@@ -54,7 +55,9 @@ public sealed class SubmissionTests : IDisposable
     [Fact]
     public void A_file_goes_on_with_the_rules_of_the_probe_that_began_it()
     {
-        var model = Model with { Probe = new() };
+        var stored = JsonSerializer.SerializeToNode(Model)!;
+        stored["Probe"] = """{"format": 1}""";
+        var model = stored.Deserialize<SubmittedModel>()!;
         var earlier = new Answerer(model, new SamplingOptions(0.7), 2, 1, new()).Job;
         Assert.NotEqual(earlier, Of(model: model).Job);
         System.IO.File.WriteAllText(File, $$"""{"index":0,"job":"{{earlier}}"}""");

@@ -18,7 +18,7 @@ public sealed class CompareTests(UninterruptedRun uninterrupted) : IDisposable
     public async Task An_endpoint_with_habits_of_its_own_judges_all_pairs_but_the_one_that_it_refuses()
     {
         await using var server = await ChatServer.Start(r =>
-            r.Body["max_tokens"] is null ? (422, "unknown key max_completion_tokens")
+            r.Body["max_completion_tokens"] is null ? (422, "unknown key max_tokens")
             : r.Body["temperature"] is not null ? (400, "temperature must be 1")
             : r.A == "rude" || r.B == "rude" ? (400, "content_filter")
             : (200, $"<think>B, or not?</think>\n{(r.A.Length > r.B.Length ? "A" : "B")}"), finish: "eos");
@@ -110,6 +110,41 @@ public sealed class CompareTests(UninterruptedRun uninterrupted) : IDisposable
     }
 
     [Fact]
+    public async Task Verdicts_behind_a_lasting_failure_are_not_paid_for_twice()
+    {
+        var hasCredit = false;
+        await using var server = await ChatServer.Start(r => r.A == "first" && !hasCredit ? (429, "insufficient_quota") : (200, "A"));
+        string[] arguments = [.. Files(server, ["first", "x", "x"], ["y", "y", "y"]), "--judge-requests", "2"];
+        Assert.Contains("It says: insufficient_quota", (await _folder.Client(arguments)).Errors);
+        hasCredit = true;
+        server.Requests.Clear();
+        Assert.Equal(0, (await _folder.Client(arguments)).ExitCode);
+        Assert.Equal((2, 4, false), (server.Requests.Count, Lines().Count, File.Exists($"{Out}.paid")));
+    }
+
+    [Fact]
+    public async Task Jobs_without_any_verdict_fail()
+    {
+        await using var server = await ChatServer.Start(_ => (400, "content_filter"));
+        var at = $"address: '{server.Address}', model: m";
+        _folder.Write("judged.yaml", $"judge: {{endpoints: [{{name: far, {at}}}]}}", "sampling: {max_new_tokens: 8, temperature: 2}",
+            "stages: [{name: Own, method: self-judge, judge: far, steps: 1, prompts: 2, samples: 2, learning_rate: 1e-4}]");
+        var prompts = _folder.Write("prompts.jsonl", Prompts.Select(p => $$"""{"prompt": "{{p}}"}"""));
+        (string[] Command, string Message)[] jobs =
+        [
+            (Files(server, ["x", "same"], ["y", "same"]), "no verdict on any pair"),
+            (["train", "judged.yaml", "--model", TestData.Path("llama"), "--data", prompts, "--out", "run"], "learned nothing"),
+            (["submit", prompts, "--model", TestData.Path("llama"), "--samples", "2", "--max-new-tokens", "4", "--out", "best.jsonl",
+                "--grader", $"{{{at}, checklist: [Kind]}}"], "scored no answer"),
+        ];
+        foreach (var (command, message) in jobs)
+        {
+            var ended = await _folder.Client(command);
+            Assert.True(ended.ExitCode == 1 && $"{ended}".Contains(message, StringComparison.Ordinal), $"{ended}");
+        }
+    }
+
+    [Fact]
     public async Task Nonsense_is_no_verdict_and_counted()
     {
         await using var server = await ChatServer.Start(r => (200, r.A == "y" ? "I cannot decide." : "A"));
@@ -130,8 +165,8 @@ public sealed class CompareTests(UninterruptedRun uninterrupted) : IDisposable
     public async Task An_endpoint_that_refuses_is_named(int status, string message)
     {
         await using var server = await ChatServer.Start(_ => (status, "no"));
-        await AssertFails($"prompt 0 was not judged: the judge at {server.Address} {message}\nthe 0 before it are in {Out}; run the same "
-            + $"command to continue\n", Files(server, ["x"], ["y"]));
+        await AssertFails($"prompt 0 was not judged: the judge at {server.Address} {message}. It says: no\nthe 0 before it are in "
+            + $"{Out}; run the same command to continue\n", Files(server, ["x"], ["y"]));
     }
 
     [Fact]

@@ -33,6 +33,9 @@ internal sealed class HubServer(WebApplication app) : IAsyncDisposable
     /// <summary>Whether a revision lists names alone, as on some mirrors.</summary>
     public bool IsMirror { get; set; }
 
+    /// <summary>How many files a revision lists. Its tree has all.</summary>
+    public int MostListed { get; set; } = int.MaxValue;
+
     public string Address => app.Urls.First();
 
     public static async Task<HubServer> Start()
@@ -95,7 +98,7 @@ internal sealed class HubServer(WebApplication app) : IAsyncDisposable
             size = f.Value.Length,
             blobId = BlobOf(f.Value),
             lfs = IsLarge(f.Key) ? new { sha256 = HashOf(f.Value) } : null,
-        }).Select(entry => IsMirror ? new { entry.rfilename } : (object)entry).ToList();
+        }).Select(entry => IsMirror ? new { entry.rfilename } : (object)entry).TakeLast(MostListed).ToList();
         return siblings.Count == 0 ? Results.Unauthorized() : Results.Json(new { sha = commit, siblings });
     }
 }

@@ -20,6 +20,9 @@ internal sealed class ResumableJob<TRow>(string file, Func<TRow, string> lineOf,
     /// <summary>Where the rows go, if the caller has opened that.</summary>
     public TextWriter? Output { get; init; }
 
+    /// <summary>Null if a row that was made but not written costs only time.</summary>
+    public PaidRows<TRow>? Paid { get; init; }
+
     /// <param name="places">The rows to make.</param>
     /// <param name="make">Makes the row of a place. It must end when it is cancelled, because the job waits for it.</param>
     /// <param name="written">Is given each row once it is in the file, never two at a time.</param>
@@ -29,7 +32,10 @@ internal sealed class ResumableJob<TRow>(string file, Func<TRow, string> lineOf,
     {
         await using var own = Output is null ? ResultLines.Append(file) : null;
         var window = new WorkWindow { AtOnce = AtOnce, AtFirst = AtFirst, IsOrdered = IsOrdered };
-        await window.Run(places.ToList().ToAsyncEnumerable(), (place, stop) => Make(place, make, stop), Write, cancellation);
+        await window.Run(places.ToList().ToAsyncEnumerable(), (place, stop) => Make(place, Get, stop), Write, cancellation);
+        Paid?.Delete();
+
+        Task<TRow> Get(int place, CancellationToken stop) => Paid?.Get(place, make, stop, cancellation) ?? make(place, stop);
 
         async Task Write(TRow row)
         {

@@ -22,6 +22,9 @@ internal sealed class Sheet<TRow>(IReadOnlyList<(int Key, string Job)> jobs, str
 {
     private readonly Dictionary<int, TRow> _rows = [];
 
+    /// <summary>Whether a row may cost money.</summary>
+    public bool IsPaidFor { get; init; }
+
     /// <summary>In the order of the jobs, once all are done.</summary>
     public IReadOnlyList<TRow> Rows => [.. jobs.Select(job => _rows[job.Key])];
 
@@ -59,14 +62,18 @@ internal sealed class Sheet<TRow>(IReadOnlyList<(int Key, string Job)> jobs, str
     /// <exception cref="UserError">A row failed.</exception>
     public Task Complete(Func<int, CancellationToken, Task<TRow>> make, int atOnce, Action<int> progress, CancellationToken cancellation)
     {
-        var job = new ResumableJob<TRow>(file, row => JsonSerializer.Serialize(row, PromptResult.Json), (place, reason) =>
+        var job = new ResumableJob<TRow>(file, ToJson, (place, reason) =>
             $"{noun} {jobs[place].Key} failed: {reason}\nthe {noun}s so far are in {file}; the same command goes on")
         {
             AtOnce = atOnce,
             IsOrdered = false,
+            Paid = !IsPaidFor ? null
+                : new(file, place => jobs[place].Job, ToJson, json => JsonSerializer.Deserialize<TRow>(json, PromptResult.Json)!),
         };
         var missing = Enumerable.Range(0, jobs.Count).Where(place => !_rows.ContainsKey(jobs[place].Key));
         return job.Run(missing, (place, stop) => make(place, stop).WaitAsync(stop), Keep, cancellation);
+
+        static string ToJson(TRow row) => JsonSerializer.Serialize(row, PromptResult.Json);
 
         void Keep(TRow row)
         {

@@ -26,6 +26,9 @@ internal sealed class Submission(IReadOnlyList<IReadOnlyList<Turn>> prompts, Sub
     /// <summary>What stands in its place in lines that the first release wrote.</summary>
     public string? FirstReleaseJob => _answerer.FirstReleaseJob();
 
+    /// <summary>Whether graders choose among several samples.</summary>
+    public bool IsGraded => model.Graders is not null && samples > 1;
+
     /// <summary>The same prompts with what their file says of them; empty if there is no file.</summary>
     public IReadOnlyList<BatchPrompt> Rows { get; init; } = [];
 
@@ -69,6 +72,8 @@ internal sealed class Submission(IReadOnlyList<IReadOnlyList<Turn>> prompts, Sub
             AtFirst = FirstWindow,
             AtOnce = Window,
             IsOrdered = true,
+            Paid = model.Graders is null || file is null ? null
+                : new(output, index => Job + JsonSerializer.Serialize(RowAt(index)), result => result.ToJson(), PromptResult.FromJson),
         };
         await job.Run(Enumerable.Range(done, prompts.Count - done), Answer, finished, cancellation);
 

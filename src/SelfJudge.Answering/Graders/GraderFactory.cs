@@ -40,8 +40,8 @@ internal static class GraderFactory
     {
         { Program: not null } => ProgramGrader.Of(grader, time),
         { Python: { } named } => PythonGrader.Of(grader, FileOf(grader, named[..named.LastIndexOf(':')]), named.Split(':')[^1], time),
-        { Address: { } address, Model: { } model } => new ChatGrader(Endpoint(grader, address, model), grader),
-        { Address: not null } => new AddressGrader(grader, KeyOf(grader), time),
+        { Address: not null, Model: not null } => new ChatGrader(Endpoint(grader, time), grader),
+        { Endpoint: { } endpoint } => new AddressGrader(endpoint, KeyOf(grader), time),
         { Check: GraderCheck.Ifeval } => CheckGrader.Instructions(),
         { Check: GraderCheck.Exact } => CheckGrader.Exact(grader.Against ?? UsualColumn),
         { Check: GraderCheck.Number } => CheckGrader.Number(grader.Against ?? UsualColumn),
@@ -50,10 +50,10 @@ internal static class GraderFactory
         _ => throw new ArgumentException("say what it is: a program, a Python function, an address or a check"),
     };
 
-    private static ChatEndpoint Endpoint(GraderRecipe grader, string address, string model)
+    private static ChatEndpoint Endpoint(GraderRecipe grader, TimeProvider time)
     {
         _ = KeyOf(grader);
-        return ChatEndpoint.Open(new JudgeEndpoint { Address = address, Model = model, KeyEnv = grader.KeyEnv });
+        return ChatEndpoint.Open(grader.Endpoint!, time);
     }
 
     private static string? KeyOf(GraderRecipe grader) => grader.KeyEnv is not { } variable ? null

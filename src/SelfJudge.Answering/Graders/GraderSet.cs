@@ -42,7 +42,7 @@ internal sealed class GraderSet(IReadOnlyList<GraderRecipe> graders) : IDisposab
         }, cancellation);
 
         await Ask(0);
-        var atOnce = graders.Any(grader => grader is { Address: not null, Model: null }) ? AddressGrader.Requests : 1;
+        var atOnce = graders.Where(grader => grader.Model is null).Max(grader => grader.Endpoint?.Requests) ?? 1;
         var began = TimeProvider.System.GetTimestamp();
         await Task.WhenAll(Enumerable.Range(1, atOnce).Select(Ask));
         return TimeProvider.System.GetElapsedTime(began).TotalSeconds / atOnce;

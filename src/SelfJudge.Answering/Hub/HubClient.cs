@@ -8,13 +8,16 @@ namespace SelfJudge.Answering.Hub;
 /// <summary>Asks the hub for one repository. Every failure is a <see cref="UserError"/>.</summary>
 internal sealed class HubClient(HubSettings settings, HubRepository repository, Action<string> say) : IDisposable
 {
-    private const int MostRedirects = 10, Attempts = 4, MostWaits = 5;
+    private const int MostRedirects = 10, Attempts = 4, MostWaits = 5, MostSiblings = 1000;
     private const string LinkedHash = "X-Linked-Etag";
 
     // The hub counts requests in windows of five minutes.
     private static readonly TimeSpan LinePeriod = TimeSpan.FromSeconds(10), LongestWait = TimeSpan.FromMinutes(10);
 
     private readonly HttpClient _http = new(new SocketsHttpHandler { AllowAutoRedirect = false }) { Timeout = Timeout.InfiniteTimeSpan };
+
+    // Set once the hub has refused the token.
+    private bool _isAnonymous;
 
     private string Api => $"api/{repository.Kind}/{repository.Id}";
 
@@ -30,10 +33,11 @@ internal sealed class HubClient(HubSettings settings, HubRepository repository, 
             if (!HubFolders.IsHash(commit))
                 throw new JsonException();
             var siblings = info.GetProperty("siblings").EnumerateArray().ToList();
-            // Mirrors may list names alone.
-            var files = siblings.TrueForAll(entry => Has(entry, "size") && (Has(entry, "blobId") || Has(entry, "lfs")))
-                ? siblings.ConvertAll(entry => FileOf(entry, "rfilename", "sha256", "blobId"))
-                : await Described(commit, siblings.Select(entry => $"{entry.GetProperty("rfilename")}"));
+            // Mirrors may list names alone, and the hub may cut a long list short.
+            var isDescribed = siblings.TrueForAll(entry => Has(entry, "size") && (Has(entry, "blobId") || Has(entry, "lfs")));
+            var files = isDescribed ? siblings.ConvertAll(entry => FileOf(entry, "rfilename", "sha256", "blobId")) : [];
+            if (!isDescribed || siblings.Count is 0 or >= MostSiblings)
+                files = await Described(commit, siblings.ConvertAll(entry => $"{entry.GetProperty("rfilename")}"), files);
             // A gated repository may mask its hashes. Asking for such a file brings the hub's reason.
             if (files.Find(f => f.Hash.StartsWith('*') && (f with { Hash = commit }).IsSafe) is { } masked)
                 (await Get(PathOf(commit, masked), 0, settings.ListTimeout)).Dispose();
@@ -84,12 +88,12 @@ internal sealed class HubClient(HubSettings settings, HubRepository repository, 
     private static bool IsTransient(Exception e) => e is HttpRequestException or IOException or TimeoutException or TaskCanceledException;
 
     // Sizes and hashes from the route tree, and for whatever that leaves out from the headers of each file.
-    private async Task<List<HubFile>> Described(string commit, IEnumerable<string> names)
+    private async Task<List<HubFile>> Described(string commit, List<string> names, List<HubFile> listed)
     {
-        var known = new Dictionary<string, HubFile>();
+        var known = listed.DistinctBy(file => file.Name).ToDictionary(file => file.Name);
+        var asked = new HashSet<string>();
         try
         {
-            var asked = new HashSet<string>();
             for (var page = $"{Api}/tree/{commit}?recursive=true"; page is not null && asked.Add(page);)
             {
                 (var entries, page) = await Json(page);
@@ -97,14 +101,14 @@ internal sealed class HubClient(HubSettings settings, HubRepository repository, 
                     known[$"{entry.GetProperty("path")}"] = FileOf(entry, "path", "oid", "oid");
             }
         }
-        catch (Exception e) when (e is UserError or HttpRequestException or JsonException or KeyNotFoundException
-            or InvalidOperationException)
+        catch (Exception e) when (asked.Count == 1
+            && e is UserError or HttpRequestException or JsonException or KeyNotFoundException or InvalidOperationException)
         {
             // This mirror lacks the route.
         }
 
         var files = new List<HubFile>();
-        foreach (var name in names)
+        foreach (var name in names.Union(known.Keys))
             files.Add(known.GetValueOrDefault(name) ?? await ByHeaders(new HubFile(name, 0, commit)));
         return files;
 
@@ -166,9 +170,13 @@ internal sealed class HubClient(HubSettings settings, HubRepository repository, 
             if (response.IsSuccessStatusCode || isHead && Header(response, LinkedHash) is not null)
                 return response;
             response.Dispose();
-            if (response.StatusCode is HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden or HttpStatusCode.NotFound)
-                throw HubRefusal.Of(response, repository, settings);
-            if (response.StatusCode == HttpStatusCode.TooManyRequests)
+            // The hub refuses an expired token even for a public repository.
+            if (response.StatusCode == HttpStatusCode.Unauthorized && IsHub(address) && settings.Token is not null && !_isAnonymous)
+                _isAnonymous = true;
+            else if (response.StatusCode is HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden or HttpStatusCode.NotFound)
+                throw IsHub(address) || Header(response, "X-Error-Code") is not null ? HubRefusal.Of(response, repository, settings)
+                    : HubRefusal.OfStorage(response, repository, address);
+            else if (response.StatusCode == HttpStatusCode.TooManyRequests)
                 await WaitOut(response, waits++);
             else if (response.Headers.Location is { } moved && redirects++ < MostRedirects)
                 address = new Uri(address, moved);
@@ -177,11 +185,13 @@ internal sealed class HubClient(HubSettings settings, HubRepository repository, 
         }
     }
 
+    private bool IsHub(Uri address) => address.GetLeftPart(UriPartial.Authority) == settings.Endpoint.GetLeftPart(UriPartial.Authority);
+
     private async Task<HttpResponseMessage> Send(HttpMethod method, Uri address, long from, TimeSpan patience)
     {
         using var request = new HttpRequestMessage(method, address);
         request.Headers.Range = from > 0 ? new RangeHeaderValue(from, null) : null;
-        if (settings.Token is { } token && address.GetLeftPart(UriPartial.Authority) == settings.Endpoint.GetLeftPart(UriPartial.Authority))
+        if (settings.Token is { } token && IsHub(address) && !_isAnonymous)
             request.Headers.Authorization = new AuthenticationHeaderValue("Bearer", token.Secret);
         using var limit = new CancellationTokenSource(patience);
         try

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Net;
 using System.Text.RegularExpressions;
 
 namespace SelfJudge.Answering.Hub;
@@ -21,11 +22,18 @@ internal static partial class HubRefusal
                 ? "check the name; if it is private or gated, ask for access on its page and set HF_TOKEN"
                 : "check the name, and that the token is valid and may read it"),
         };
+        if (response.StatusCode == HttpStatusCode.Unauthorized && settings.Token is not null)
+            remedy += "; if the token has expired, run 'hf auth login' or set a new HF_TOKEN";
         // The text goes to a terminal.
         var reason = string.Concat(Header(response, "X-Error-Message").Where(c => !char.IsControl(c)).Take(LongestReason));
         return new UserError($"{repository} {what} (status {(int)response.StatusCode}; {settings.TokenState}): {remedy}"
             + (reason.Length > 0 ? $". The hub says: {reason}" : ""));
     }
+
+    /// <summary>The same for the server to which the hub has sent a download. It gets no token.</summary>
+    public static UserError OfStorage(HttpResponseMessage response, HubRepository repository, Uri address) =>
+        new($"the hub gives out {repository}, but its storage at {address.Authority} refuses a file (status "
+            + $"{(int)response.StatusCode}): check that no proxy or firewall blocks that host, and run the same command again");
 
     /// <summary>When a rate limit ends; null if the response does not say.</summary>
     public static TimeSpan? EndOfLimit(HttpResponseMessage response) =>

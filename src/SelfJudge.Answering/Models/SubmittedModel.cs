@@ -68,7 +68,7 @@ internal sealed record SubmittedModel(string Name, IReadOnlyList<ModelReference>
         Probe = null,
         Reader = null,
         Graders = GraderSum.Of(graders).Judge.Name,
-        GradersText = RecipeFile.RenderValue(graders.Select(grader => grader with { Directory = null }).ToList())
+        GradersText = RecipeFile.RenderValue(graders.Select(grader => grader with { Directory = null, Requests = null }).ToList())
             + (string.Concat(graders.Select(GraderSources.TextOf)) is [_, ..] code
                 ? $"{XxHash64.HashToUInt64(Encoding.UTF8.GetBytes(code))}" : ""),
     };

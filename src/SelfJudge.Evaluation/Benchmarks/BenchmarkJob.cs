@@ -61,7 +61,10 @@ internal sealed class BenchmarkJob(JudgedBenchmark benchmark, IReadOnlyList<Open
             // Another judge, baseline or set of answers gets a file of its own.
             var job = Answerer.HashOf(judging + JsonSerializer.Serialize(items));
             var sheet = new Sheet<SheetJudgment>([.. items.Select((_, key) => (key, job))],
-                In($"progress/{JudgedBenchmark.FileName(model.Name)}.judgments-{job[..8]}.jsonl"), "judgment");
+                In($"progress/{JudgedBenchmark.FileName(model.Name)}.judgments-{job[..8]}.jsonl"), "judgment")
+            {
+                IsPaidFor = named.Source.Endpoint is not null,
+            };
             var done = sheet.ReadDone(judgment => IsMark(judgment.Row));
             view.Say($"{model.Name}: {items.Count} judgments by {judgeName}{(done > 0 ? $", {done} made already" : "")}");
             if (done < items.Count)

@@ -24,6 +24,9 @@ internal sealed class Comparison(IReadOnlyList<IReadOnlyList<Turn>> prompts, str
     /// <summary>Whether graders judge. They get whole texts, and other judges what follows the thoughts.</summary>
     public bool IsGraded { get; init; }
 
+    /// <summary>Whether a verdict may cost money.</summary>
+    public bool IsPaidFor { get; init; }
+
     /// <summary>What the output file holds already, without its summary. A last line cut short is cut off.</summary>
     /// <exception cref="UserError">The file belongs to another comparison, or is damaged.</exception>
     public IReadOnlyList<ComparedPrompt> ReadDone()
@@ -50,6 +53,9 @@ internal sealed class Comparison(IReadOnlyList<IReadOnlyList<Turn>> prompts, str
         {
             AtOnce = Window,
             IsOrdered = true,
+            Paid = !IsPaidFor ? null : new(output,
+                index => JsonSerializer.Serialize(new { job, Prompt = prompts[index], A = a[index].Answer, B = b[index].Answer }),
+                line => line.ToJson(), ComparedPrompt.FromJson),
         };
         return judging.Run(Enumerable.Range(done, prompts.Count - done), Compare, finished, cancellation);
 

@@ -59,7 +59,11 @@ internal sealed class ComparisonJob : IDisposable
             Jobs = _submissions.Select(s => s?.FirstReleaseJob),
         }));
         _comparison = new Comparison(prompts, JobOf(_judge.Model), inconsistent, output)
-        { FirstReleaseJob = earlier, IsGraded = judge.Graders is not null };
+        {
+            FirstReleaseJob = earlier,
+            IsGraded = judge.Graders is not null,
+            IsPaidFor = judge.Graders is not null || judge.Source.Endpoint is not null,
+        };
     }
 
     /// <summary>Each model's answers are kept beside the output, as 'submit' writes them.</summary>

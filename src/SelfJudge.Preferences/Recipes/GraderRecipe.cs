@@ -62,8 +62,24 @@ public sealed partial record GraderRecipe
     [Setting("The folder in which a program starts and files are found. The default is the console's current folder.")]
     public string? Directory { get; init; }
 
-    [Setting("The seconds that a program, function or address may take for one prompt.", MoreThan = 0, AtMost = 1_000_000)]
+    [Setting("The seconds that a program, function or address may take for one prompt, or a chat model for one item.",
+        MoreThan = 0, AtMost = 1_000_000)]
     public double Timeout { get; init; } = 120;
+
+    // Unfinished jobs name their graders by a hash of the JSON, which must not change while this is unset.
+    [Setting("The most concurrent requests to an address. The default is 8.", AtLeast = 1, AtMost = 1024)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? Requests { get; init; }
+
+    /// <summary>How its address is asked; null if it has none.</summary>
+    internal JudgeEndpoint? Endpoint => Address is null ? null : new()
+    {
+        Address = Address,
+        Model = Model ?? "",
+        KeyEnv = KeyEnv,
+        Timeout = Timeout,
+        Requests = Requests ?? new JudgeEndpoint().Requests,
+    };
 
     /// <summary>Whether the recipe defines the grader, instead of only naming a registered one.</summary>
     public bool IsDefined => (Program ?? Python ?? Address) is not null || Check is not null;
@@ -86,10 +102,11 @@ public sealed partial record GraderRecipe
         yield return (EchoId is not null && Program is null, "echo_id goes with program");
         yield return (Format is not null && Python is null, "format goes with python");
         yield return ((KeyEnv ?? Model) is not null && Address is null, "model and key_env go with an address");
+        yield return (Requests is not null && Address is null, "requests goes with an address");
         yield return (Model is null != (Checklist.Count + Rubric.Count == 0), "a model and a checklist or rubric go together");
         yield return (Against is not null && Check is null or GraderCheck.Ifeval, "against goes with exact, number, regex and json-schema");
         yield return (Against is null && Check is GraderCheck.Regex or GraderCheck.JsonSchema, "give the pattern or the schema's file");
-        if (Address is not null && new JudgeEndpoint { Address = Address, KeyEnv = KeyEnv }.FindAddressProblem() is { } unusable)
+        if (Endpoint?.FindAddressProblem() is { } unusable)
             yield return (true, unusable);
     }
 

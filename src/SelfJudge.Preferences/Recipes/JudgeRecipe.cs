@@ -83,6 +83,13 @@ public sealed partial record JudgeEndpoint
     [Setting("The most concurrent requests from each silo.", AtLeast = 1, AtMost = 1024)]
     public int Requests { get; init; } = 8;
 
+    [Setting("The seconds that it may take for one request.", MoreThan = 0, AtMost = 1_000_000)]
+    public double Timeout { get; init; } = 120;
+
+    /// <summary>Azure's portal shows addresses of another protocol. Null for other providers.</summary>
+    internal string? AzureAdvice => !AzureAddress().IsMatch(Address) ? null
+        : "write Azure's address as https://HOST/openai/v1, and the deployment's name as the model";
+
     /// <summary>Describes the first invalid setting; null if all are valid.</summary>
     public string? FindProblem() => FindAddressProblem()
         ?? (string.IsNullOrWhiteSpace(Model) ? $"name the model that is to judge at {Address}"
@@ -98,13 +105,16 @@ public sealed partial record JudgeEndpoint
         !Uri.TryCreate(Address, UriKind.Absolute, out var address) || address.Scheme is not ("http" or "https") || address.Host.Length == 0
             ? "write the address as https://HOST/v1"
         : address.UserInfo.Length > 0 || Address.AsSpan().IndexOfAny('?', '#') >= 0
-            ? "remove the user name, the password and anything after ? or # from the address; put the key in an environment variable and "
-                + "name that"
+            ? AzureAdvice ?? "remove the user name, the password and anything after ? or # from the address; put the key in an "
+                + "environment variable and name that"
         : KeyEnv is not null && !VariableName().IsMatch(KeyEnv)
             ? "this is not a valid name of an environment variable; write the variable's name, never the key itself"
         : KeyEnv is not null && address.Scheme == "http" && !address.IsLoopback
             ? $"the key would go to {address.Host} unencrypted; write the address as https://HOST/v1"
         : null;
+
+    [GeneratedRegex(@"/openai/deployments/|[?&]api-version=|\.azure\.com\b")]
+    private static partial Regex AzureAddress();
 
     [GeneratedRegex("^[A-Za-z_][A-Za-z0-9_]*$", RegexOptions.CultureInvariant)]
     private static partial Regex VariableName();

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.IO.Hashing;
 using System.Text.Json;
+using Microsoft.Extensions.AI;
 using SelfJudge.Preferences.Judging;
 
 namespace SelfJudge.Runs.Graders;
@@ -20,10 +21,29 @@ internal sealed class GraderScoreLog(string path)
     /// <param name="code">The grader's source. Scores from before an edit are not used.</param>
     public IGrader Around(string name, IGrader grader, string code = "") => new Stored(name, code, grader, this);
 
+    /// <summary>The same for a chat model that answers A or B. The response that it names has the score 1.</summary>
+    public IChatClient Around(string name, IChatClient judge) => new StoredLetters(name, judge, this);
+
     private static string KeyOf(string name, Candidates candidates) => Convert.ToHexStringLower(XxHash128.Hash(
         JsonSerializer.SerializeToUtf8Bytes(new { name, candidates.Prompt, candidates.Prompt[^1].Row, candidates.Texts })));
 
     private sealed record Row(string Key, string Grader, IReadOnlyList<double?> Scores);
+
+    private sealed class StoredLetters(string name, IChatClient judge, GraderScoreLog log) : DelegatingChatClient(judge)
+    {
+        public override async Task<ChatResponse> GetResponseAsync(IEnumerable<ChatMessage> messages, ChatOptions? options = null,
+            CancellationToken cancellationToken = default)
+        {
+            var asked = JsonSerializer.SerializeToUtf8Bytes(messages.Select(message => message.Text).Prepend(name));
+            var key = Convert.ToHexStringLower(XxHash128.Hash(asked));
+            if (log._known.Value.TryGetValue(key, out var known))
+                return new ChatResponse(new ChatMessage(ChatRole.Assistant, known is [1, _] ? "A" : "B"));
+            var response = await base.GetResponseAsync(messages, options, cancellationToken);
+            if (ChatJudge.ParseAnswer(response.Text) is { } letter)
+                log._file.Append(new Row(key, name, letter == 'A' ? [1, 0] : [0, 1]));
+            return response;
+        }
+    }
 
     private sealed class Stored(string name, string code, IGrader grader, GraderScoreLog log) : IGrader
     {

@@ -4,6 +4,7 @@ using SelfJudge.Preferences.Judging;
 using SelfJudge.Preferences.Probes;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Preferences.Templates;
+using SelfJudge.Runs.Graders;
 
 namespace SelfJudge.Runs.Judging;
 
@@ -52,6 +53,13 @@ public sealed class ChatJudges(IEnumerable<JudgeKind> registered)
             _open.TryRemove(id, out _);
             throw;
         }
+    }
+
+    /// <summary>Has an open endpoint keep its verdicts in a run's file, so that a resumed run does not pay again.</summary>
+    internal void KeepVerdicts(JudgeSource source, string file)
+    {
+        if (source.Endpoint is { } endpoint)
+            _open[source.Id] = new(() => new PairwiseJudge(ChatEndpoint.Judge(endpoint, new GraderScoreLog(file))));
     }
 
     /// <summary>The judge of an id: one of a kind, or else the host's model with a probe, its reward head or these templates.</summary>

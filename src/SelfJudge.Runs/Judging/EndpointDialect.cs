@@ -1,75 +1,98 @@
-using System.Net;
-using System.Text;
-using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 
 namespace SelfJudge.Runs.Judging;
 
 /// <summary>
-/// Evens out how servers depart from OpenAI's protocol. A parameter that one refuses is left out or renamed from then on, and a
-/// request that it refuses for its text becomes a completion without an answer.
+/// Evens out how servers depart from OpenAI's protocol. What one refuses is left out or renamed from then on, a model that
+/// thinks gets more tokens, and a request that is refused for its text becomes a completion without an answer.
 /// </summary>
-internal sealed partial class EndpointDialect(HttpMessageHandler connections) : DelegatingHandler(connections)
+/// <param name="failure">Makes the exception for a reply that gives no completion.</param>
+internal sealed partial class EndpointDialect(HostedClient client, Func<HostedReply, Exception> failure) : HttpMessageHandler
 {
-    private const string Temperature = "temperature", Limit = "max_completion_tokens";
-    private const string Refusal =
-        """{"id":"","created":0,"choices":[{"index":0,"finish_reason":"content_filter","message":{"role":"assistant","content":""}}]}""";
+    // The older name goes first. Servers that want the newer one say so, but some that want the older ignore the newer.
+    private const string Temperature = "temperature", OlderLimit = "max_tokens", NewerLimit = "max_completion_tokens";
 
-    private volatile bool _refusesTemperature, _refusesLimit;
+    private volatile bool _refusesTemperature, _refusesOlderLimit, _refusesSystem;
+
+    // The raised limit with which the model has last finished. Later requests begin there, and are paid for once.
+    private volatile int _neededTokens;
 
     protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
         var body = JsonNode.Parse(await request.Content!.ReadAsStringAsync(cancellationToken))!.AsObject();
+        var completion = await Complete(request.RequestUri!, body, cancellationToken);
+        return new HttpResponseMessage { Content = new StringContent(completion.Json, null, "application/json") };
+    }
+
+    private async Task<EndpointCompletion> Complete(Uri address, JsonObject body, CancellationToken cancellation)
+    {
+        var asked = (int?)body[NewerLimit];
+        var room = new TokenRoom(_neededTokens > (asked ?? 0) ? _neededTokens : asked);
+        EndpointCompletion? completion = null;
         while (true)
         {
-            if (_refusesTemperature)
-                body.Remove(Temperature);
-            if (_refusesLimit && body.Remove(Limit, out var tokens))
-                body["max_tokens"] = tokens;
-            request.Content = Json(body.ToJsonString());
-            var response = await base.SendAsync(request, cancellationToken);
-            var said = await response.Content.ReadAsStringAsync(cancellationToken);
-            bool Names(string parameter) => body.ContainsKey(parameter) && said.Contains(parameter, StringComparison.OrdinalIgnoreCase);
-            if ((int)response.StatusCode is not (400 or 413 or 422))
-                return With(response, response.StatusCode, response.IsSuccessStatusCode ? WithKnownFinish(said) : said);
-            if (response.StatusCode == HttpStatusCode.RequestEntityTooLarge || AboutTheText().IsMatch(said))
-                return With(response, HttpStatusCode.OK, Refusal);
-            if (Names(Limit))
-                _refusesLimit = true;
-            else if (Names(Temperature))
-                _refusesTemperature = true;
-            else
-                return response;
-            response.Dispose();
-        }
-    }
-
-    // The library cannot read a completion with an unknown finish reason.
-    private static string WithKnownFinish(string completion)
-    {
-        try
-        {
-            if (JsonNode.Parse(completion) is not JsonObject json || json["choices"] is not JsonArray choices)
+            Adapt(body, room.Limit);
+            var reply = await client.Post(address, body.ToJsonString(), cancellation);
+            if (reply.Failure != HostedFailure.None)
+            {
+                var isAboutRequest = reply is { Failure: HostedFailure.OfPrompt } or { Status: 400 or 422 };
+                if (LearnsFrom(reply, body) || isAboutRequest && room.TryFewer(reply.Text))
+                    continue;
+                // A server that allows no more tokens leaves the reply that was cut off.
+                if (isAboutRequest && completion is not null && TokenRoom.IsNamedIn(reply.Text))
+                    return completion;
+                return reply.Failure == HostedFailure.OfPrompt ? EndpointCompletion.Refused : throw failure(reply);
+            }
+            if ((bool?)body["stream"] == true)
+                return new EndpointCompletion(reply.Text);
+            completion = EndpointCompletion.Of(reply.Text) ?? throw failure(reply);
+            if (completion.CutAnswer is null && room.Limit > (asked ?? 0))
+                _neededTokens = room.Limit.Value;
+            if (!completion.NeedsMoreThan(room.Limit) || !room.TryMore())
                 return completion;
-            foreach (var choice in choices.OfType<JsonObject>().Where(c => $"{c["finish_reason"]}" is not ("length" or "content_filter")))
-                choice["finish_reason"] = "stop";
-            return json.ToJsonString();
-        }
-        catch (JsonException)
-        {
-            return completion;
         }
     }
 
-    private static HttpResponseMessage With(HttpResponseMessage response, HttpStatusCode status, string body)
+    private void Adapt(JsonObject body, int? limit)
     {
-        (response.StatusCode, response.Content) = (status, Json(body));
-        return response;
+        body.Remove(OlderLimit);
+        body.Remove(NewerLimit);
+        if (limit is not null)
+            body[_refusesOlderLimit ? NewerLimit : OlderLimit] = limit;
+        if (_refusesTemperature)
+            body.Remove(Temperature);
+        if (_refusesSystem && HasSystem(body))
+        {
+            var messages = body["messages"]!.AsArray();
+            messages[1]!["content"] = $"{messages[0]!["content"]}\n\n{messages[1]!["content"]}";
+            messages.RemoveAt(0);
+        }
     }
 
-    private static StringContent Json(string text) => new(text, Encoding.UTF8, "application/json");
+    // Returns whether the refusal names something that the request can do without. A template's error may come as a 500.
+    private bool LearnsFrom(HostedReply refusal, JsonObject body)
+    {
+        bool Names(string key) => body.ContainsKey(key) && refusal.Text.Contains(key, StringComparison.OrdinalIgnoreCase);
+        if (refusal.Failure == HostedFailure.OfPrompt || refusal.Status is not (400 or 422 or 500))
+            return false;
+        if (Names(OlderLimit) && Unsupported().IsMatch(refusal.Text))
+            _refusesOlderLimit = true;
+        else if (Names(Temperature))
+            _refusesTemperature = true;
+        else if (HasSystem(body) && AboutRoles().IsMatch(refusal.Text))
+            _refusesSystem = true;
+        else
+            return false;
+        return true;
+    }
 
-    [GeneratedRegex("content.(filter|policy|management)|invalid_prompt|context.(length|window|size)|too long", RegexOptions.IgnoreCase)]
-    private static partial Regex AboutTheText();
+    private static bool HasSystem(JsonObject body) =>
+        body["messages"] is JsonArray and [var first, _, ..] && $"{first?["role"]}" == "system";
+
+    [GeneratedRegex("unsupported|unknown|unrecognized|not (supported|permitted|allowed)|deprecated|instead", RegexOptions.IgnoreCase)]
+    private static partial Regex Unsupported();
+
+    [GeneratedRegex(@"\broles?\b|['""`]system|(system|developer).(message|prompt|instruction)", RegexOptions.IgnoreCase)]
+    private static partial Regex AboutRoles();
 }

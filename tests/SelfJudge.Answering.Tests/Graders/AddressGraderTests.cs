@@ -54,6 +54,17 @@ public sealed class AddressGraderTests
         Assert.Equal([0.9, 0.05, null, 0.9], await grader.Ask(null, "good", "bad", "odd", "good"));
     }
 
+    [Theory]
+    [InlineData(null)]
+    [InlineData("m")]
+    public async Task A_filtered_first_prompt_only_has_no_scores(string? model)
+    {
+        await using var server = await Serve("/{**route}", _ => Results.Json(new { error = "content_filter" }, statusCode: 400));
+        using var grader = Asking.Open(
+            new GraderRecipe { Address = server.Urls.Single(), Model = model, Checklist = model is null ? [] : ["Polite?"] });
+        Assert.Equal([null, null], await grader.Ask(null, "a", "b"));
+    }
+
     private static async Task<WebApplication> Serve(string route, Func<JsonElement, IResult> answer)
     {
         var builder = WebApplication.CreateSlimBuilder();

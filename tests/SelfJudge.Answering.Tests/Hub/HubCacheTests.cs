@@ -58,6 +58,29 @@ public sealed partial class HubCacheTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_long_list_of_files_is_completed_from_the_tree()
+    {
+        for (_hub.MostListed = 0; _hub.MostListed < 1000; _hub.MostListed++)
+            _hub.Files[$"org/llama/{_hub.MostListed}.bin"] = [1];
+        Assert.True(File.Exists(Path.Combine(await Model("org/llama"), "model.safetensors")));
+    }
+
+    [Fact]
+    public async Task An_expired_token_blocks_only_what_needs_one()
+    {
+        _hub.Refusal = _ => _hub.Requests.Last().Authorization is null ? null : (401, []);
+        Assert.True(File.Exists(Path.Combine(await Model("org/llama"), "model.safetensors")));
+        Assert.Contains("hf auth login", await Refusal(Model("org/private")));
+    }
+
+    [Fact]
+    public async Task A_refusal_of_the_storage_is_not_blamed_on_the_token()
+    {
+        _hub.Refusal = path => path.StartsWith("storage/", StringComparison.Ordinal) ? (403, []) : null;
+        Assert.Matches("^(?!.*token).*its storage at 127", await Refusal(Model("org/llama")));
+    }
+
+    [Fact]
     public async Task One_GGUF_file_of_many_is_downloaded_and_a_wrong_name_lists_them()
     {
         (_hub.Files["org/small/q4.gguf"], _hub.Files["org/small/q8.gguf"]) = ("four"u8.ToArray(), "eight"u8.ToArray());

@@ -45,7 +45,8 @@ internal sealed class ChatAnswers : FuzzedReader, IDisposable
         _server.Prefixes.Add(Address + "/");
         _server.Start();
         _ = Task.Run(Serve);
-        _judge = ChatEndpoint.Judge(new JudgeEndpoint { Name = "chat", Address = Address, Model = "m", Templates = ["ultrafeedback"] });
+        var endpoint = new JudgeEndpoint { Address = Address, Model = "m" };
+        _judge = new ChatJudge(ChatEndpoint.Open(endpoint, new WithoutPauses()), [JudgeTemplate.UltraFeedback], endpoint.Requests);
     }
 
     private string Address { get; }
@@ -100,6 +101,23 @@ internal sealed class ChatAnswers : FuzzedReader, IDisposable
                 await context.Response.OutputStream.WriteAsync(body);
             }
             context.Response.Close();
+        }
+    }
+
+    /// <summary>An error inside a success is asked again too. Its pauses pass at once, and the timeout stays.</summary>
+    private sealed class WithoutPauses : TimeProvider
+    {
+        private long _now;
+
+        public override long TimestampFrequency => TimeSpan.TicksPerSecond;
+
+        public override long GetTimestamp() => _now;
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+        {
+            var isPause = dueTime.TotalSeconds is > 0 and < 100;
+            Interlocked.Add(ref _now, isPause ? dueTime.Ticks : 0);
+            return base.CreateTimer(callback, state, isPause ? TimeSpan.Zero : dueTime, period);
         }
     }
 }

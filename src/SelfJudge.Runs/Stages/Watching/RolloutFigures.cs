@@ -14,6 +14,15 @@ public static class RolloutFigures
     /// </summary>
     public const string OracleAgreement = "judge/oracle_agreement";
 
+    /// <summary>The share of the prompts with different samples on which an endpoint gave no verdict.</summary>
+    internal const string Unjudged = "judge/no_verdict_ratio";
+
+    internal static IEnumerable<KeyValuePair<string, double>> OfEndpoint(IEnumerable<TripletBatch> batches)
+    {
+        var asked = batches.Where(b => Math.Round(b.Figures[DriftWatch.Variety] * b.Completions.Count) > 1).ToList();
+        return asked.Count == 0 ? [] : [new(Unjudged, asked.Average(b => b.Verdicts.Count == 0 ? 1.0 : 0))];
+    }
+
     internal static IEnumerable<KeyValuePair<string, double>> Of(IReadOnlyList<TripletBatch> batches, IReadOnlyList<Triplet> trained,
         long policyVersion)
     {
