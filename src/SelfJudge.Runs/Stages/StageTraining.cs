@@ -108,6 +108,7 @@ internal sealed class StageTraining : IAsyncDisposable
         var initial = await RunModels.EnsureLoaded(host, runId, recipe, folder, stage.From);
         var judge = JudgeCatalog.Of(recipe.JudgeOf(stage), runId, recipe, folder, policy: RunModels.IdOf(runId, stage.Name));
         await JudgeCatalog.Open(judge, host, chats, recipe);
+        chats.KeepVerdicts(judge, folder.Grades);
         var training = await StageSpec.Open(host, runId, recipe, stage, folder, judge.Id);
         try
         {
@@ -230,6 +231,8 @@ internal sealed class StageTraining : IAsyncDisposable
         {
             var figures = training is null ? [] : StepFigures.Of(await Named(training), rate);
             Add(figures, [.. RolloutFigures.Of(batches, fresh, version), .. RolloutFigures.AsTheOracleSees(fresh)]);
+            if (Recipe.JudgeOf(Stage) is JudgeRef.Endpoint)
+                Add(figures, [.. RolloutFigures.OfEndpoint(batches)]);
             Add(figures, [.. step.Lesson?.Figures.ToList() ?? [], .. step.Figures, .. await gap]);
             Progress = Progress with { LabelsLearned = step.Lesson?.Learned ?? 0 };
             if (objective is PpoObjective ppo)
@@ -277,6 +280,9 @@ internal sealed class StageTraining : IAsyncDisposable
     private async Task RestoreSelected()
     {
         await Durable;
+        if (_watch.HasNoVerdict)
+            throw new InvalidDataException($"stage {Stage.Name} learned nothing, because its judge gave no score or verdict on any "
+                + "prompt: try the judge with 'compare' or 'data inspect --grader'");
         if (_watch.SelectedStep is { } selected && selected < Progress.Step)
             await _training.RestoreAsync(_checkpoints.Read(_context.StepsBefore + selected));
     }

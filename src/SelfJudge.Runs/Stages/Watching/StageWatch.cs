@@ -19,6 +19,7 @@ internal sealed class StageWatch
     private IReadOnlyList<MetricsRow> _recent = []; // the steps that the next judge alarm depends on
     private MetricsRow? _best;
     private int _equalSteps;
+    private double? _leastUnjudged;
     private string? _equalScores;
 
     /// <param name="earlier">The steps that the stage has made already.</param>
@@ -70,6 +71,9 @@ internal sealed class StageWatch
         : $"{_stage.Name}, step {drift.Step}: the samples drift ({drift}). The stage ends with the next step, and goes back to the model "
             + $"of step {SelectedStep}";
 
+    /// <summary>Whether an endpoint or graders were asked, and never gave a verdict.</summary>
+    public bool HasNoVerdict => _leastUnjudged == 1;
+
     private int? Chosen => _stage.Select switch
     {
         ModelSelection.Health => Alarm?.Step,
@@ -82,6 +86,8 @@ internal sealed class StageWatch
         // The few prompts of a batch's short last step would count as much as a whole step's.
         if (OnlyAnswers || step.StageStep > 1 && _recipe.PromptsAt(_stage, step.StageStep) < _stage.Prompts)
             return;
+        if (step.Values.TryGetValue(RolloutFigures.Unjudged, out var share) || step.Values.TryGetValue(GraderScores.Unscored, out share))
+            _leastUnjudged = Math.Min(share, _leastUnjudged ?? 1);
         _drift?.Add(step);
         Distance?.Add(step);
         _equalSteps = step.Values.GetValueOrDefault(GraderScores.Equal) == 1 ? _equalSteps + 1 : 0;
