@@ -11,7 +11,7 @@ namespace SelfJudge.Runs.Stages;
 /// with scores in units of their spread. This steers β by the measured distance. It reads only logged figures, so a resumed stage does
 /// the same.
 /// </summary>
-/// <param name="isDamped">Whether it slows down near the target, and corrects β more gently.</param>
+/// <param name="isDamped">Whether it slows down near the target.</param>
 internal sealed class KlControl(StageRecipe stage, double target, bool isDamped = false)
 {
     public const string Kl = "policy/kl", Score = "rewards/score", Spread = "rewards/spread", Beta = "objective/beta";
@@ -23,7 +23,7 @@ internal sealed class KlControl(StageRecipe stage, double target, bool isDamped 
     private const double Proportional = 1.2, Integral = 0.15, MostCorrection = 3;
 
     // A change of β shows several steps later. At the full learning rate the model has passed its target by then.
-    private const double RestingPace = 0.25, DampedIntegral = 0.08;
+    private const double RestingPace = 0.25, RestingProportional = 2, DampedIntegral = 0.06;
 
     // Between these relative errors the pace falls from 1 to the resting pace.
     private const double Far = 0.7, Near = 0.3;
@@ -109,8 +109,9 @@ internal sealed class KlControl(StageRecipe stage, double target, bool isDamped 
         var spread = MeanOfPositive(batches.Select(batch => batch.Scored!.Select(sample => sample.Score).StandardDeviation()));
         var latest = batches.Average(batch => batch.Figures[Kl]);
         var distance = isDamped ? Smoothed(latest) : _distances.Append(latest).TakeLast(_window).Average();
+        var gain = isDamped && _hasArrived ? RestingProportional : Proportional;
         // For normally distributed scores, the distance at rest is 1 / 2β².
-        var beta = Trains ? Math.Exp(-_integral - Proportional * ErrorOf(distance)) / Math.Sqrt(2 * target) : double.PositiveInfinity;
+        var beta = Trains ? Math.Exp(-_integral - gain * ErrorOf(distance)) / Math.Sqrt(2 * target) : double.PositiveInfinity;
         return new ScoreScale(beta, MeanOfPositive(_spreads.Append(spread).TakeLast(_window)), spread)
         {
             Pace = !isDamped ? null : _hasArrived ? RestingPace
