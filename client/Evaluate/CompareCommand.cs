@@ -77,7 +77,7 @@ internal static class CompareCommand
         {
             var rule = Enum.Parse<InconsistentPairs>(parse.GetValue(inconsistent)!, ignoreCase: true);
             string?[] inputs = [parse.GetValue(a), parse.GetValue(b), parse.GetValue(prompts)];
-            var file = OutputFile.Check(parse.GetValue(output)!, inputs);
+            var file = OutputFile.CheckLines(parse.GetValue(output)!, inputs);
             var sides = new[] { ComparedPolicy.Resolve(parse.GetValue(a)!, parse.GetValue(template)),
                 ComparedPolicy.Resolve(parse.GetValue(b)!, parse.GetValue(template)) };
             sides = ComparedPolicy.AtStrength(sides[0], sides[1], parse.GetValue(strength), parse.GetValue(strengthOfB));

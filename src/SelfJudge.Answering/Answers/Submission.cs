@@ -46,7 +46,8 @@ internal sealed class Submission(IReadOnlyList<IReadOnlyList<Turn>> prompts, Sub
         var done = 0;
         foreach (var line in Answers.Lines(() => done < Rows.Count ? Answers.Before(Rows[done]) : null))
             if (done++ == Rows.Count || !Answers.IsAnswer(line, Rows[done - 1], Job))
-                throw new UserError($"{output}: row {done} has another prompt, model or setting; name another file with --out");
+                throw new UserError($"{Answers.Place}: row {done} has another prompt, model or setting; name another file with --out");
+        Answers.Finish();
         return done;
     }
 
@@ -60,6 +61,18 @@ internal sealed class Submission(IReadOnlyList<IReadOnlyList<Turn>> prompts, Sub
     /// <summary>Does what is left, and hands each result on once it is in the file.</summary>
     /// <exception cref="UserError">The file cannot be written, the cluster has no model host, or a prompt failed.</exception>
     public async Task Run(IGrainFactory grains, int done, Action<PromptResult> finished, CancellationToken cancellation)
+    {
+        try
+        {
+            await AnswerRest(grains, done, finished, cancellation);
+        }
+        finally
+        {
+            Answers.Finish();
+        }
+    }
+
+    private async Task AnswerRest(IGrainFactory grains, int done, Action<PromptResult> finished, CancellationToken cancellation)
     {
         using var client = _answerer.Client(grains);
         await client.Open();
@@ -79,6 +92,8 @@ internal sealed class Submission(IReadOnlyList<IReadOnlyList<Turn>> prompts, Sub
 
         async Task<PromptResult> Answer(int index, CancellationToken stop)
         {
+            if (RowAt(index).Error is not null)
+                return PromptResult.Unanswered(Job, index, RowAt(index));
             var outcome = await _answerer.Play(client, index, prompts[index], stop);
             return PromptResult.Of(Job, RowAt(index), outcome);
         }

@@ -18,6 +18,9 @@ public sealed record RunFolder(string Path)
     public string Recipe => In("recipe.yaml");
     /// <summary>The hashes of the files that the run learns from.</summary>
     public string Data => In("data-hashes.json");
+
+    /// <summary>Says by which rules the run reads its data files. Runs of version 0.3.0 and earlier lack it.</summary>
+    internal string DataReader => In("data-reader.json");
     public string Metrics => In("metrics.jsonl");
     public string Checkpoints => In("checkpoints");
     /// <summary>The interruptions after which the run continued by itself.</summary>
