@@ -17,7 +17,7 @@ internal static class DataNotes
     public static void PrintSkipped(DataReport report, TextWriter output)
     {
         foreach (var note in report.Notes)
-            output.WriteLine($"  note: {note}");
+            output.WriteWrapped($"  note: {note}");
         foreach (var (reason, rows) in report.Skipped)
             output.WriteLine($"  skipped {rows.Count}: {reason}: "
                 + $"{string.Join(", ", rows.Places.Take(PlacesShown))}{(rows.Count > PlacesShown ? ", …" : "")}");
@@ -52,7 +52,7 @@ internal static class DataNotes
             var lengths = DataFit.Lengths(recipe, data, encoder);
             notes.AddRange(lengths);
             if (lengths.Count == 0)
-                output.WriteLine($"lengths: all sampled data fits into {encoder.MaxLength:N0} tokens");
+                output.WriteWrapped($"lengths: all sampled data fits into {encoder.MaxLength:N0} tokens");
             foreach (var shares in DataFit.LossShares(recipe, data, encoder))
                 output.WriteLine($"loss: {shares.Text}");
         }

@@ -46,7 +46,7 @@ internal static class LabelView
         if (Read(folder) is not { } labels)
             return;
         var shortcut = labels is { IsComplete: false, HasTaste: true }
-            ? $"; train with these alone: {PastedCommand.Of("resume", folder.Path, "--train-now")}" : "";
+            ? $"; train with these alone:\n  {PastedCommand.Of("resume", folder.Path, "--train-now")}" : "";
         Console.WriteLine($"{labels.Given} of {Amounts.Count(labels.Wanted, "label")} are saved{shortcut}");
     }
 

@@ -58,7 +58,7 @@ public sealed class DemoTests : IDisposable
         Assert.Equal(Count("made"), Count("trained") + Count("stale_refused"));
         Assert.Equal((0, 0), (Count("stale_refused"), Count("duplicates_dropped")));
         // Two stages of 25 steps make one triplet for each of 16 prompts.
-        Assert.Equal(2 * 25 * 16, Count("made") + Count("identical_skipped"));
+        Assert.Equal(2 * 25 * 16, Count("made"));
         Assert.Equal(Count("trained"), (await SmallRun.Triplets(Run)).Count);
 
         foreach (var file in new[] { "report.html", "metrics.jsonl", "triplets.parquet", "recipe.yaml", "final/config.json",

@@ -45,6 +45,10 @@ try {
   }
   await page.getByText("The run is completed").waitFor({ timeout: 120000 });
 
+  await page.getByRole("textbox").fill("where does the dog live ?");
+  await page.getByRole("button", { name: "Answer" }).click();
+  for (const id of ["before", "after"]) assert.doesNotMatch(await page.locator(`#${id}[aria-busy=false]`).textContent(), /^No answer/);
+  assert.equal(await page.getByRole("slider").count(), 0);
   const result = JSON.parse(readFileSync("taught/result.json"));
   assert.equal(result.interruptions.length, 1);
   assert.equal(result.teaching.labels, keys.length);

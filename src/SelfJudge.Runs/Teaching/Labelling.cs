@@ -9,8 +9,6 @@ namespace SelfJudge.Runs.Teaching;
 /// <summary>How far a person has come with a stage's labels. Trainer, page and console read it alike.</summary>
 internal sealed class Labelling
 {
-    public const string NoTaste = "no label prefers one answer to the other, so there is nothing to learn";
-
     private readonly RunFolder _folder;
     private readonly AppendedRows<Goal> _goals;
 
@@ -69,7 +67,7 @@ internal sealed class Labelling
     public void EndAt(int labels)
     {
         if (labels <= Given && !HasTaste)
-            throw new InvalidDataException($"{NoTaste} yet: pick the better answer of some pairs first");
+            throw new InvalidDataException("no label prefers an answer yet, so there is nothing to learn: pick some first");
         if (!IsOfProbe && labels > Stage.Teacher!.Labels)
             throw new InvalidDataException($"stage {Stage.Name} has spread {Stage.Teacher.Labels} labels over its "
                 + "steps, and can take no more: name that number or a lower one");

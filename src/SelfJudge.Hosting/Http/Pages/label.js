@@ -47,10 +47,8 @@ document.addEventListener("input", ({ target }) => {
 document.addEventListener("change", ({ target }) => target.name === "strength" && target.form.requestSubmit());
 document.addEventListener("click", ({ target }) => target.matches("[data-copy]") && copy(target));
 
+const keyOf = note => `style of ${note.dataset.run}`;
 const style = document.getElementById("style");
-if (style) {
-  const key = `style of ${style.dataset.run}`;
-  style.value = localStorage[key] ?? "";
-  style.addEventListener("input", () => (localStorage[key] = style.value));
-  style.addEventListener("keydown", event => event.key === "Enter" && style.blur());
-}
+if (style) style.value = localStorage[keyOf(style)] ?? "";
+document.addEventListener("input", ({ target }) => target.id === "style" && localStorage.setItem(keyOf(target), target.value));
+document.addEventListener("keydown", ({ target, key }) => target.id === "style" && key === "Enter" && target.blur());
