@@ -51,8 +51,9 @@ internal sealed class TimeBudget(RunSpeeds speeds, int heldOutPairs, int heldOut
     /// <summary>A line for each part of a run, with its size and time.</summary>
     public IEnumerable<string> Parts(Recipe recipe)
     {
+        var more = recipe is { Continues: null, Judge.Probe.From: null } ? "" : "more ";
         if (recipe.ProbeReader is not null)
-            yield return $"  probe: {PairsOfProbe(recipe):N0} pairs, {Duration.Text(PreparingSeconds(recipe))}";
+            yield return $"  probe: {PairsOfProbe(recipe):N0} {more}pairs, {Duration.Text(PreparingSeconds(recipe))}";
         foreach (var stage in recipe.Stages.Where(stage => stage.Kl != 0))
         {
             var items = (long)stage.Steps * Math.Max(stage.Prompts, Math.Max(stage.PolicyExamples, stage.JudgePairs));

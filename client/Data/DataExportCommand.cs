@@ -8,7 +8,6 @@ using SelfJudge.Client.SharedOptions;
 using SelfJudge.Modeling.Files;
 using SelfJudge.Preferences.Data;
 using SelfJudge.Preferences.Recipes;
-using SelfJudge.Runs.Teaching;
 
 namespace SelfJudge.Client.Data;
 

@@ -20,5 +20,6 @@ internal static class LineageView
             foreach (var run in line.Runs().Where(run => place < run.Answers.Count))
                 Console.Out.WriteWrapped($"  {run.Name}: {run.Answers[place].ReplaceLineEndings(" ").Trim()}");
         }
+        Console.WriteLine();
     }
 }

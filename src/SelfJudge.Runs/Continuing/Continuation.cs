@@ -121,6 +121,7 @@ internal sealed class Continuation(RunFolder run)
         var stage = Last.Method == StageMethod.SelfJudge || Last.Method == StageMethod.Grpo && !needsWinner ? Last
             : Last with
             {
+                Name = Earlier.AllStages.Any(other => other.Name == Usual.Name) ? Last.Name : Usual.Name,
                 Method = StageMethod.SelfJudge,
                 Judge = Last.Reward ?? Last.Judge,
                 Reward = null,

@@ -1,5 +1,4 @@
 using System.Text.Json;
-using SelfJudge.Modeling.Files;
 
 namespace SelfJudge.Runs.Logs;
 
