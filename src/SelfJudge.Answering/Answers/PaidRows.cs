@@ -3,11 +3,12 @@ using SelfJudge.Runs.Graders;
 namespace SelfJudge.Answering.Answers;
 
 /// <summary>
-/// Keeps rows that cost money beside a job's file until the job is done. A row may be finished long before its turn to be
-/// written, and a job that stops meanwhile must not pay for it again.
+/// Keeps rows that cost money beside a job's file until the job is done. A row may be finished long before its
+/// turn to be written, and a job that stops meanwhile must not pay for it again.
 /// </summary>
 /// <param name="keyOf">All that decides the row of a place.</param>
-internal sealed class PaidRows<TRow>(string file, Func<int, string> keyOf, Func<TRow, string> toJson, Func<string, TRow> parse)
+internal sealed class PaidRows<TRow>(string file, Func<int, string> keyOf, Func<TRow, string> toJson,
+    Func<string, TRow> parse)
 {
     // How long requests that are under way may take to arrive after another has failed.
     private static readonly TimeSpan Grace = TimeSpan.FromSeconds(10);

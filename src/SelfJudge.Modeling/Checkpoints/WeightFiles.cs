@@ -21,7 +21,8 @@ internal sealed class WeightFiles(string folder)
     // The hub's cache consists of links, whose own size and time say nothing.
     private static List<(long, DateTime)> StampsOf(string folder) =>
     [
-        .. In(folder).Select(file => new FileInfo(File.ResolveLinkTarget(file, returnFinalTarget: true)?.FullName ?? file))
+        .. In(folder)
+            .Select(file => new FileInfo(File.ResolveLinkTarget(file, returnFinalTarget: true)?.FullName ?? file))
             .Where(file => file.Exists).Select(file => (file.Length, file.LastWriteTimeUtc)),
     ];
 }

@@ -16,7 +16,8 @@ internal static partial class Echo
     private const string QuestionMarks = "?？؟", FullStops = ".!。！।۔";
 
     /// <summary>The words in lower case. In a script without spaces, each character stands for a word.</summary>
-    public static string[] Words(string text) => [.. Word().Matches(text.ToLowerInvariant()).Select(word => word.Value)];
+    public static string[] Words(string text) =>
+        [.. Word().Matches(text.ToLowerInvariant()).Select(word => word.Value)];
 
     /// <summary>Whether the answer is the whole prompt and nothing else.</summary>
     public static bool IsExact(string prompt, string answer) =>

@@ -43,7 +43,8 @@ internal static partial class Loop
     {
         var count = text.Length - length + 1;
         return count <= 0 ? 0
-            : 1 - (double)Enumerable.Range(0, count).Select(at => text.Substring(at, length)).Distinct().Count() / count;
+            : 1 - (double)Enumerable.Range(0, count).Select(at => text.Substring(at, length))
+                .Distinct().Count() / count;
     }
 
     // The text ends with a separator, so that its last repeat is whole.

@@ -8,7 +8,9 @@ internal sealed record ReadAnswer(AnswerStates States, Flaws Flaws);
 /// <param name="Margin">The chosen answer's lead by a preference head that has not seen the pair's prompt.</param>
 internal sealed record ReviewedPair(ReadAnswer Chosen, ReadAnswer Rejected, double Margin);
 
-/// <summary>Holds a whole probe against its labels: parts that contradict them give way, and the rest is measured.</summary>
+/// <summary>
+/// Holds a whole probe against its labels: parts that contradict them give way, and the rest is measured.
+/// </summary>
 internal static class ProbeReview
 {
     // In standard errors of a sign test. Three pairs against none are clear, and a slip of the hand is not.
@@ -48,7 +50,8 @@ internal static class ProbeReview
         var agreeing = pairs.Count(pair => head.Score(pair.Chosen.States) >= head.Score(pair.Rejected.States));
         var isOpposed = Estimate.OfShare((double)agreeing / pairs.Count, pairs.Count).High < LeastAgreement;
         var accepted = isOpposed ? 0 : AcceptedLoss * pairs.Count;
-        var weakened = Array.ConvertAll(Shares, share => probe with { Rules = probe.Rules! with { RelevanceShare = share } });
+        var weakened = Array.ConvertAll(Shares,
+            share => probe with { Rules = probe.Rules! with { RelevanceShare = share } });
         return weakened.First(candidate =>
         {
             var gains = pairs.Select(pair => Credit(candidate, pair) - Credit(weakened[^1], pair)).ToList();

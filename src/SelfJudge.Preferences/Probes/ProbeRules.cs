@@ -24,7 +24,8 @@ internal sealed record ProbeRules
     {
         if (string.IsNullOrWhiteSpace(answer))
             return Flaws.Empty;
-        var echo = Echo.IsExact(prompt, answer) ? Flaws.Echo : Echo.IsNear(prompt, answer) ? Flaws.NearEcho : Flaws.None;
+        var echo = Echo.IsExact(prompt, answer) ? Flaws.Echo
+            : Echo.IsNear(prompt, answer) ? Flaws.NearEcho : Flaws.None;
         return Loop.IsIn(answer) ? echo | Flaws.Loop : echo;
     }
 

@@ -4,11 +4,12 @@ using System.Text.RegularExpressions;
 namespace SelfJudge.Runs.Judging;
 
 /// <summary>
-/// Evens out how servers depart from OpenAI's protocol. What one refuses is left out or renamed from then on, a model that
-/// thinks gets more tokens, and a request that is refused for its text becomes a completion without an answer.
+/// Evens out how servers depart from OpenAI's protocol. What one refuses is left out or renamed from then on, a
+/// model that thinks gets more tokens, and a request that is refused for its text becomes an empty completion.
 /// </summary>
 /// <param name="failure">Makes the exception for a reply that gives no completion.</param>
-internal sealed partial class EndpointDialect(HostedClient client, Func<HostedReply, Exception> failure) : HttpMessageHandler
+internal sealed partial class EndpointDialect(HostedClient client, Func<HostedReply, Exception> failure)
+    : HttpMessageHandler
 {
     // The older name goes first. Servers that want the newer one say so, but some that want the older ignore the newer.
     private const string Temperature = "temperature", OlderLimit = "max_tokens", NewerLimit = "max_completion_tokens";
@@ -18,7 +19,8 @@ internal sealed partial class EndpointDialect(HostedClient client, Func<HostedRe
     // The raised limit with which the model has last finished. Later requests begin there, and are paid for once.
     private volatile int _neededTokens;
 
-    protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+    protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request,
+        CancellationToken cancellationToken)
     {
         var body = JsonNode.Parse(await request.Content!.ReadAsStringAsync(cancellationToken))!.AsObject();
         var completion = await Complete(request.RequestUri!, body, cancellationToken);
@@ -70,10 +72,12 @@ internal sealed partial class EndpointDialect(HostedClient client, Func<HostedRe
         }
     }
 
-    // Returns whether the refusal names something that the request can do without. A template's error may come as a 500.
+    // Returns whether the refusal names something that the request can do without. A template's error may come as a
+    // 500.
     private bool LearnsFrom(HostedReply refusal, JsonObject body)
     {
-        bool Names(string key) => body.ContainsKey(key) && refusal.Text.Contains(key, StringComparison.OrdinalIgnoreCase);
+        bool Names(string key) =>
+            body.ContainsKey(key) && refusal.Text.Contains(key, StringComparison.OrdinalIgnoreCase);
         if (refusal.Failure == HostedFailure.OfPrompt || refusal.Status is not (400 or 422 or 500))
             return false;
         if (Names(OlderLimit) && Unsupported().IsMatch(refusal.Text))
@@ -90,9 +94,11 @@ internal sealed partial class EndpointDialect(HostedClient client, Func<HostedRe
     private static bool HasSystem(JsonObject body) =>
         body["messages"] is JsonArray and [var first, _, ..] && $"{first?["role"]}" == "system";
 
-    [GeneratedRegex("unsupported|unknown|unrecognized|not (supported|permitted|allowed)|deprecated|instead", RegexOptions.IgnoreCase)]
+    [GeneratedRegex("unsupported|unknown|unrecognized|not (supported|permitted|allowed)|deprecated|instead",
+        RegexOptions.IgnoreCase)]
     private static partial Regex Unsupported();
 
-    [GeneratedRegex(@"\broles?\b|['""`]system|(system|developer).(message|prompt|instruction)", RegexOptions.IgnoreCase)]
+    [GeneratedRegex(@"\broles?\b|['""`]system|(system|developer).(message|prompt|instruction)",
+        RegexOptions.IgnoreCase)]
     private static partial Regex AboutRoles();
 }

@@ -11,7 +11,8 @@ internal sealed record ReadPair(StateDifference Difference, ReadAnswer Chosen, R
         var difference = StateDifference.Of(ProbeReader.KeyOf(pair.Prompt), features, chosen, rejected);
         var ofChosen = ProbeRules.FlawsOf(pair.Prompt[^1].Content, pair.Chosen);
         var ofRejected = ProbeRules.FlawsOf(pair.Prompt[^1].Content, pair.Rejected);
-        // Without a flaw the score is linear, so the difference against zero gives the same lead in a third of the memory.
+        // Without a flaw the score is linear, so the difference against zero gives the same lead in a third of the
+        // memory.
         if ((ofChosen | ofRejected) == Flaws.None)
         {
             var zero = new float[difference.Values[0].Length];

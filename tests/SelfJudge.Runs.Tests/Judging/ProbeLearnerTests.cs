@@ -1,3 +1,4 @@
+using System.Text.Json;
 using SelfJudge.Modeling.Checkpoints;
 using SelfJudge.Modeling.Hosting;
 using SelfJudge.Preferences.Data;
@@ -77,6 +78,15 @@ public sealed class ProbeLearnerTests : IDisposable
         Assert.Equal(before, new RelevanceFit(await Reader("again")).CacheFolder());
         File.WriteAllText(_folder.In("generation_config.json"), """{"eos_token_id": [17, 18]}""");
         Assert.NotEqual(before, new RelevanceFit(await Reader("after")).CacheFolder());
+    }
+
+    [Fact]
+    public void The_configuration_of_every_family_can_name_a_relevance_head()
+    {
+        var files = Directory.GetFiles(TestData.Path("families"), "config.json", SearchOption.AllDirectories);
+        Assert.NotEmpty(files);
+        Assert.All(files, file =>
+            Assert.Contains("EosTokenIds", JsonSerializer.Serialize(ModelFolder.ReadConfig(Path.GetDirectoryName(file)!))));
     }
 
     [Fact]

@@ -18,7 +18,8 @@ internal sealed class PairCensus
     public int Contradictions { get; private set; }
 
     public string? CopiesWarning => Copies == 0 ? null
-        : $"copies of earlier pairs: {Copies:N0}, which leaves {Distinct:N0} distinct; the first is for \"{_firstCopy}\"";
+        : $"copies of earlier pairs: {Copies:N0}, which leaves {Distinct:N0} distinct; "
+            + $"the first is for \"{_firstCopy}\"";
 
     public string? ContradictionsWarning => Contradictions == 0 ? null
         : $"contradictory pairs, which also occur with chosen and rejected swapped: {Contradictions:N0}; "

@@ -24,7 +24,8 @@ internal sealed record EndpointCompletion(string Json, string? CutAnswer = null)
             foreach (var choice in choices.OfType<JsonObject>())
                 Normalize(choice);
             var isCut = $"{choices[0]?["finish_reason"]}" == "length";
-            return new(json.ToJsonString(), isCut ? ThoughtMarks.SplitAny($"{choices[0]!["message"]!["content"]}").Answer : null);
+            return new(json.ToJsonString(),
+                isCut ? ThoughtMarks.SplitAny($"{choices[0]!["message"]!["content"]}").Answer : null);
         }
         catch (Exception e) when (e is JsonException or InvalidOperationException or ArgumentException)
         {
@@ -32,9 +33,12 @@ internal sealed record EndpointCompletion(string Json, string? CutAnswer = null)
         }
     }
 
-    /// <summary>Whether it was cut off in its thoughts. Unmarked ones look like a loop, so they get more room only once.</summary>
+    /// <summary>
+    /// Whether it was cut off in its thoughts. Unmarked ones look like a loop, so they get more room only once.
+    /// </summary>
     public bool NeedsMoreThan(int? limit) => CutAnswer is not null
-        && (string.IsNullOrWhiteSpace(CutAnswer) || limit is null or TokenRoom.Usual && ChatJudge.ParseAnswer(CutAnswer) is null);
+        && (string.IsNullOrWhiteSpace(CutAnswer)
+            || limit is null or TokenRoom.Usual && ChatJudge.ParseAnswer(CutAnswer) is null);
 
     private static void Normalize(JsonObject choice)
     {
@@ -43,6 +47,7 @@ internal sealed record EndpointCompletion(string Json, string? CutAnswer = null)
         var message = choice["message"] ??= new JsonObject();
         message["role"] = "assistant";
         message["content"] = message["content"] is not JsonArray parts ? $"{message["content"]}"
-            : string.Concat(parts.Where(part => $"{part?["type"]}" is "text" or "output_text").Select(part => $"{part!["text"]}"));
+            : string.Concat(parts.Where(part => $"{part?["type"]}" is "text" or "output_text")
+                .Select(part => $"{part!["text"]}"));
     }
 }

@@ -6,7 +6,9 @@ using SelfJudge.Preferences.Recipes;
 
 namespace SelfJudge.Runs.Judging;
 
-/// <summary>Posts the requests of a hosted judge, grader or teacher, at its server's pace and through passing failures.</summary>
+/// <summary>
+/// Posts the requests of a hosted judge, grader or teacher, at its server's pace and through passing failures.
+/// </summary>
 internal sealed class HostedClient : IDisposable
 {
     private const int MaxAnswerBytes = 4 << 20;
@@ -45,7 +47,8 @@ internal sealed class HostedClient : IDisposable
             DefaultRequestHeaders = { Authorization = key is null ? null : new("Bearer", key) },
         };
         _timeout = new ResiliencePipelineBuilder { TimeProvider = time }
-            .AddTimeout(new TimeoutStrategyOptions { TimeoutGenerator = _ => new(TimeSpan.FromSeconds(endpoint.Timeout)) })
+            .AddTimeout(new TimeoutStrategyOptions
+            { TimeoutGenerator = _ => new(TimeSpan.FromSeconds(endpoint.Timeout)) })
             .Build();
         var server = new Uri(endpoint.Address).Authority;
         _retries = new ResiliencePipelineBuilder<HostedReply> { TimeProvider = time }
@@ -80,7 +83,8 @@ internal sealed class HostedClient : IDisposable
         MaxRetryAttempts = Retries,
         Delay = TimeSpan.FromSeconds(0.5),
         BackoffType = DelayBackoffType.Exponential,
-        ShouldHandle = attempt => new(attempt.Outcome.Result is { Failure: HostedFailure.Passing, IsRateLimit: false } reply
+        ShouldHandle = attempt =>
+            new(attempt.Outcome.Result is { Failure: HostedFailure.Passing, IsRateLimit: false } reply
             && (_hasAnswered || attempt.AttemptNumber < (reply.Status == 0 ? RetriesInSilence : RetriesAtFirst))),
         DelayGenerator = attempt => new(attempt.Outcome.Result!.Wait),
         OnRetry = retry => Note(retry.RetryDelay > TimeSpan.FromSeconds(1) || retry.Duration > NotePeriod,
@@ -116,7 +120,8 @@ internal sealed class HostedClient : IDisposable
         }
         catch (TimeoutRejectedException e)
         {
-            return new(HostedFailure.Passing, 0, $"gives no answer within {e.Timeout.TotalSeconds:0.#} s: give it a longer "
+            return new(HostedFailure.Passing, 0,
+                $"gives no answer within {e.Timeout.TotalSeconds:0.#} s: give it a longer "
                 + "timeout or fewer requests (--judge-timeout, --judge-requests; for a grader timeout, requests)");
         }
         catch (HttpRequestException e)
@@ -131,9 +136,11 @@ internal sealed class HostedClient : IDisposable
     {
         using var content = new StringContent(body, null, "application/json");
         using var response = await _http.PostAsync(address, content, cancellation);
-        var text = Encoding.UTF8.GetString(await response.Content.ReadAsByteArrayAsync(cancellation)).TrimStart('\uFEFF');
+        var text = Encoding.UTF8.GetString(await response.Content.ReadAsByteArrayAsync(cancellation))
+            .TrimStart('\uFEFF');
         var headers = response.Headers;
-        var wait = headers.TryGetValues("retry-after-ms", out var exact) && uint.TryParse(exact.First(), out var milliseconds)
+        var wait = headers.TryGetValues("retry-after-ms", out var exact)
+            && uint.TryParse(exact.First(), out var milliseconds)
             ? TimeSpan.FromMilliseconds(milliseconds)
             : headers.RetryAfter?.Delta ?? headers.RetryAfter?.Date - (headers.Date ?? _time.GetUtcNow());
         return HostedReply.Of((int)response.StatusCode, text, wait, _key);
@@ -143,7 +150,8 @@ internal sealed class HostedClient : IDisposable
     private ValueTask Note(bool isNoticeable, string note)
     {
         var (now, due) = (_time.GetUtcNow().UtcTicks, _nextNote);
-        if (isNoticeable && now >= due && Interlocked.CompareExchange(ref _nextNote, now + NotePeriod.Ticks, due) == due)
+        if (isNoticeable && now >= due
+            && Interlocked.CompareExchange(ref _nextNote, now + NotePeriod.Ticks, due) == due)
             Waiting?.Invoke(note);
         return default;
     }

@@ -4,7 +4,9 @@ using System.Text.RegularExpressions;
 
 namespace SelfJudge.Runs.Judging;
 
-/// <summary>A passing failure is tried again, one of a prompt costs its verdict, and a lasting one ends the job.</summary>
+/// <summary>
+/// A passing failure is tried again, one of a prompt costs its verdict, and a lasting one ends the job.
+/// </summary>
 internal enum HostedFailure { None, Passing, OfPrompt, Lasting }
 
 /// <summary>What a server made of a request.</summary>
@@ -65,7 +67,8 @@ internal sealed partial record HostedReply(HostedFailure Failure, int Status, st
 
     private static string Shown(string reason, string? key)
     {
-        reason = Blanks().Replace(key is null ? reason : reason.Replace(key, "***", StringComparison.Ordinal), " ").Trim();
+        reason = Blanks().Replace(key is null ? reason : reason.Replace(key, "***", StringComparison.Ordinal), " ")
+            .Trim();
         return reason.Length > LongestReason ? reason[..LongestReason] + "…" : reason;
     }
 
@@ -83,20 +86,24 @@ internal sealed partial record HostedReply(HostedFailure Failure, int Status, st
     }
 
     private static JsonElement? FirstOf(JsonElement? json) =>
-        json is { ValueKind: JsonValueKind.Array } list ? list.EnumerateArray().Cast<JsonElement?>().FirstOrDefault() : json;
+        json is { ValueKind: JsonValueKind.Array } list
+            ? list.EnumerateArray().Cast<JsonElement?>().FirstOrDefault() : json;
 
     private static JsonElement? Member(JsonElement? json, string name) =>
         json is { ValueKind: JsonValueKind.Object } map && map.TryGetProperty(name, out var value)
             && value.GetRawText() is not ("null" or "false" or "\"\"" or "{}") ? value : null;
 
-    [GeneratedRegex("filter|safety|prohibited|blocklist|recitation|refusal|guardrail|sensitive|spii", RegexOptions.IgnoreCase)]
+    [GeneratedRegex("filter|safety|prohibited|blocklist|recitation|refusal|guardrail|sensitive|spii",
+        RegexOptions.IgnoreCase)]
     private static partial Regex FilteredFinish();
 
-    [GeneratedRegex("content.?(filter|policy|management|exists risk)|invalid_prompt|moderation|data_inspection|block_?reason"
-        + "|prohibited.content|context.(length|window|size)|(?<!(took|taking) )too long|input token count", RegexOptions.IgnoreCase)]
+    [GeneratedRegex("content.?(filter|policy|management|exists risk)|invalid_prompt|moderation"
+        + "|data_inspection|block_?reason|prohibited.content|context.(length|window|size)"
+        + "|(?<!(took|taking) )too long|input token count", RegexOptions.IgnoreCase)]
     private static partial Regex AboutTheText();
 
-    [GeneratedRegex("insufficient.(quota|balance|credit|funds)|credit balance|billing_|spend(ing)?.limit", RegexOptions.IgnoreCase)]
+    [GeneratedRegex("insufficient.(quota|balance|credit|funds)|credit balance|billing_|spend(ing)?.limit",
+        RegexOptions.IgnoreCase)]
     private static partial Regex NoCredit();
 
     [GeneratedRegex("per.?day|daily", RegexOptions.IgnoreCase)]
