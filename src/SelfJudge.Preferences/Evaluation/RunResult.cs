@@ -162,6 +162,10 @@ public sealed record JudgeCheckResult
     /// <summary>The same for the shorter response.</summary>
     public double? ShorterBaseline => 1 - LengthBaseline;
 
+    /// <inheritdoc cref="JudgeCheck.PreferenceAccuracy"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public double? PreferenceAccuracy { get; init; }
+
     /// <summary>A warning about the judge; null if the check found no problem.</summary>
     public required string? Warning { get; init; }
 

@@ -10,7 +10,12 @@ namespace SelfJudge.Preferences.Probes;
 /// <param name="Head">The difference of its scores for two answers is the log-odds that the first is preferred.</param>
 /// <param name="Spread">The standard deviation of its scores among answers to one prompt.</param>
 /// <param name="Accuracy">On the labelled pairs, each judged by a fit that has not seen its prompt.</param>
-internal sealed record PreferenceHead(ProbeHead Head, double Spread, int Pairs, double Accuracy);
+internal sealed record PreferenceHead(ProbeHead Head, double Spread, int Pairs, double Accuracy)
+{
+    /// <summary>This head's own accuracy, where <see cref="Accuracy"/> is the whole probe's.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public double? AccuracyAlone { get; init; }
+}
 
 /// <summary>The part of a probe that needs no labels.</summary>
 /// <param name="Head">It gives answers to other prompts 0 on average. Its unit is the spread among samples of one prompt.</param>

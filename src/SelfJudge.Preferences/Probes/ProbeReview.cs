@@ -33,7 +33,8 @@ internal static class ProbeReview
         if (probe.RelevanceWeight > 0)
             probe = WithRelevance(probe with { Rules = new() { Allowed = Preferred(pairs) } }, pairs);
         var accuracy = pairs.Average(pair => Credit(probe, pair));
-        return probe with { Preference = learned with { Pairs = pairs.Count, Accuracy = accuracy } };
+        var alone = pairs.Average(pair => (1 + Math.Sign(pair.Margin)) / 2.0);
+        return probe with { Preference = learned with { Pairs = pairs.Count, Accuracy = accuracy, AccuracyAlone = alone } };
     }
 
     // A choice between two flawed answers says nothing for either flaw.

@@ -115,7 +115,10 @@ internal sealed class RunOutcome(Recipe recipe, RunFolder folder, IReadOnlyList<
         var isMeasured = last.TryGetValue(Lesson.Accuracy, out var accuracy);
         return new TeachingResult(end.Stage, (int)last[Lesson.Labels], end.StageStep,
             metrics.Count(row => row.Stage == end.Stage && row.Values.GetValueOrDefault(Lesson.Trusted) == 1), isMeasured ? accuracy : null,
-            isMeasured ? [last[Lesson.AccuracyLow], last[Lesson.AccuracyHigh]] : []);
+            isMeasured ? [last[Lesson.AccuracyLow], last[Lesson.AccuracyHigh]] : [])
+        {
+            PreferenceAccuracy = last.TryGetValue(Lesson.PreferenceAccuracy, out var alone) ? alone : null,
+        };
     }
 
     private string JudgeOf(StageRecipe stage) => !recipe.IsProbed(stage) ? recipe.JudgeOf(stage).Called
@@ -140,6 +143,7 @@ internal sealed class RunOutcome(Recipe recipe, RunFolder folder, IReadOnlyList<
             AccuracyCi95 = [check.Interval.Low, check.Interval.High],
             SwapConsistency = check.SwapConsistency,
             PositionBias = check.PositionBias,
+            PreferenceAccuracy = check.PreferenceAccuracy,
             TieRate = check.TieRate,
             LengthBaseline = check.LengthBaseline,
             Warning = recipe.Stages.Any(s => s.Name == stage && s.Teacher is not null) ? null

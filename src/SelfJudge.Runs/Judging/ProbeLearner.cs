@@ -111,11 +111,19 @@ internal sealed class ProbeLearner(ProbeReader reader, Recipe recipe, RunFolder 
             await LearnRelevance();
         var learned = Probe.Preference;
         var started = reader.Host.Time.GetTimestamp();
-        var correct = await phase.InBatches<PreferenceExample, double>("judging held-out pairs", pairs, Credits);
+        var correct = await phase.InBatches<PreferenceExample, (double Whole, double Alone)>(
+            "judging held-out pairs", pairs, Credits);
         var joined = mayUseLabels && pairs.Count < EnoughPairs ? learned.Pairs : 0;
-        return new JudgeCheck(pairs.Count + joined, (correct.Sum() + joined * learned.Accuracy) / (pairs.Count + joined), 1, 0,
-            correct.DefaultIfEmpty().Average(right => right == 0.5 ? 1.0 : 0), reader.Host.Time.GetElapsedTime(started).TotalSeconds)
-        { TrainingPairs = joined, LengthBaseline = joined > 0 ? null : JudgeMetrics.Context(pairs)[JudgeMetrics.LengthBaseline] };
+        var count = pairs.Count + joined;
+        var whole = (correct.Sum(right => right.Whole) + joined * learned.Accuracy) / count;
+        var alone = (correct.Sum(right => right.Alone) + joined * learned.AccuracyAlone) / count;
+        var ties = correct.DefaultIfEmpty().Average(right => right.Whole == 0.5 ? 1.0 : 0);
+        return new JudgeCheck(count, whole, 1, 0, ties, reader.Host.Time.GetElapsedTime(started).TotalSeconds)
+        {
+            TrainingPairs = joined,
+            LengthBaseline = joined > 0 ? null : JudgeMetrics.Context(pairs)[JudgeMetrics.LengthBaseline],
+            PreferenceAccuracy = JudgeCheck.PassingHead(whole, alone, count),
+        };
     }
 
     private async Task<IReadOnlyList<ReadPair?>> Read(IReadOnlyList<PreferenceExample> pairs)
@@ -128,15 +136,18 @@ internal sealed class ProbeLearner(ProbeReader reader, Recipe recipe, RunFolder 
         return [.. pairs.Select(pair => _read[PairCensus.KeyOf(pair)])];
     }
 
-    // 1 for each pair that the probe gets right, and a half for a tie.
-    private async Task<IReadOnlyList<double>> Credits(IReadOnlyList<PreferenceExample> pairs)
+    // 1 for each pair that the probe or its preference head gets right, and a half for a tie.
+    private async Task<IReadOnlyList<(double Whole, double Alone)>> Credits(IReadOnlyList<PreferenceExample> pairs)
     {
         var probe = _isReviewed ? Probe : Probe with { Relevance = null, RelevanceWeight = 0 };
         var states = await reader.Read(pairs, [.. probe.Heads.SelectMany(head => head.Features).Distinct()], probe.Likelihood > 0);
         return [.. pairs.Zip(states, (pair, both) =>
         {
             double Score(string answer, AnswerStates own) => probe.GradeOf(pair.Prompt[^1].Content, answer, own).Values[0];
-            return (1 + Score(pair.Chosen, both[0]).CompareTo(Score(pair.Rejected, both[1]))) / 2.0;
+            static double Credit(double chosen, double rejected) => (1 + chosen.CompareTo(rejected)) / 2.0;
+            var head = probe.Preference!.Head;
+            return (Credit(Score(pair.Chosen, both[0]), Score(pair.Rejected, both[1])),
+                Credit(head.Score(both[0]), head.Score(both[1])));
         })];
     }
 

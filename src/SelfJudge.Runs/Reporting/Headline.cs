@@ -1,4 +1,5 @@
 using SelfJudge.Preferences.Evaluation;
+using SelfJudge.Preferences.Judging;
 using SelfJudge.Preferences.Recipes;
 
 namespace SelfJudge.Runs.Reporting;
@@ -24,7 +25,11 @@ public sealed record Headline(string? Outcome, string? Judge, bool IsJudgeDoubtf
             check is null ? null : JudgeOf(check), check?.Warning is not null)
         { Remedy = result.Handover?.Remedy };
         return result.Teaching is not { } taught || headline.IsJudgeDoubtful ? headline
-            : headline with { Judge = JudgeOf(taught, result), IsJudgeDoubtful = taught.AccuracyCi95 is not [> 0.5, _] };
+            : headline with
+            {
+                Judge = JudgeOf(taught, result),
+                IsJudgeDoubtful = taught is { AccuracyCi95: not [> 0.5, _], PreferenceAccuracy: null },
+            };
     }
 
     /// <summary>Says so if a win rate decides nothing for want of prompts; otherwise null.</summary>
@@ -38,7 +43,7 @@ public sealed record Headline(string? Outcome, string? Judge, bool IsJudgeDoubtf
         var used = $"{taught.Stage} learned {taught.Labels} labels, and used its judge in {taught.JudgeSteps} of {taught.Steps} steps.";
         return taught.AccuracyCi95 is not [var low, var high] ? $"{used} No label told samples apart."
             : $"{used} The judge agreed with {taught.Accuracy * 100:0} % of {which} (95 %: "
-                + $"{low * 100:0}–{high * 100:0}), which {(low > 0.5 ? "is" : "is not shown to be")} better than chance.";
+                + $"{low * 100:0}–{high * 100:0}), {JudgeCheck.AgainstChance(low, taught.PreferenceAccuracy)}.";
     }
 
     private static string ScoreOf(RunResult result) =>
@@ -50,9 +55,12 @@ public sealed record Headline(string? Outcome, string? Judge, bool IsJudgeDoubtf
     {
         var byLength = check.LengthBaseline is { } longer
             ? $" The longer response wins {longer * 100:0} % of them, the shorter {(1 - longer) * 100:0} %." : "";
+        var right = $"The judge was right on {check.Accuracy * 100:0} % of {check.PairsText}";
+        var interval = $"(95 %: {check.AccuracyCi95[0] * 100:0}–{check.AccuracyCi95[1] * 100:0})";
+        var chance = JudgeCheck.AgainstChance(check.AccuracyCi95[0], check.PreferenceAccuracy);
         return check.Warning is { } warning ? $"The judge of {check.Stage} cannot be trusted: {warning}."
-            : $"The judge was right on {check.Accuracy * 100:0} % of {check.PairsText}, which is better than chance "
-                + $"(95 %: {check.AccuracyCi95[0] * 100:0}–{check.AccuracyCi95[1] * 100:0}).{byLength}";
+            : check.PreferenceAccuracy is null ? $"{right}, {chance} {interval}.{byLength}"
+            : $"{right} {interval}, {chance}.{byLength}";
     }
 
     private static string? OutcomeOf(RunResult result)

@@ -61,8 +61,9 @@ internal static class RunHealth
         var swapConsistency = recipe.Judge.GateSwapConsistency;
         if (check is not null)
         {
-            yield return Value(Accuracy, check.AccuracyCi95[0], "above 0.5", v =>
-                v > 0.5);
+            yield return Value(Accuracy, check.AccuracyCi95[0],
+                check.PreferenceAccuracy is null ? "above 0.5" : "above 0.5 for the probe's preference head",
+                v => v > 0.5 || check.PreferenceAccuracy is not null);
             yield return Value(Consistency, check.SwapConsistency, $"at least {swapConsistency:0.###}", v =>
                 v >= swapConsistency);
         }

@@ -60,9 +60,14 @@ internal sealed class StageJudge(StageContext context, ChatJudges judges, PhaseM
         SendsScores = Recipe.KlOf(Stage) is not null || Stage.Teacher is not null,
     };
 
+    /// <summary>What a step logs of this kind of judge.</summary>
+    public IEnumerable<KeyValuePair<string, double>> FiguresOf(IEnumerable<TripletBatch> batches) =>
+        source.Endpoint is null ? [] : RolloutFigures.OfEndpoint(batches);
+
     /// <summary>Fits the run's probe to the data, unless an earlier stage has.</summary>
     public async Task Prepare()
     {
+        judges.KeepVerdicts(source, context.Folder.Grades);
         if (Recipe.ProbeReader is not { } named)
             return;
         var reader = await JudgeCatalog.Open(JudgeCatalog.Of(named, runId, Recipe, context.Folder), context.Host, judges, Recipe);

@@ -108,7 +108,6 @@ internal sealed class StageTraining : IAsyncDisposable
         var initial = await RunModels.EnsureLoaded(host, runId, recipe, folder, stage.From);
         var judge = JudgeCatalog.Of(recipe.JudgeOf(stage), runId, recipe, folder, policy: RunModels.IdOf(runId, stage.Name));
         await JudgeCatalog.Open(judge, host, chats, recipe);
-        chats.KeepVerdicts(judge, folder.Grades);
         var training = await StageSpec.Open(host, runId, recipe, stage, folder, judge.Id);
         try
         {
@@ -139,10 +138,7 @@ internal sealed class StageTraining : IAsyncDisposable
         }
     }
 
-    /// <summary>
-    /// Prepares a stage's judge, and measures it before the first step. Checkpoints store the result, so a resumed stage does not measure
-    /// again.
-    /// </summary>
+    /// <summary>Prepares a stage's judge, and measures it before the first step. Checkpoints keep the result.</summary>
     /// <returns>A warning about the judge; null if it is sound.</returns>
     /// <exception cref="JudgeGateException">The judge is not sound, and the recipe's gate refuses it.</exception>
     public async Task<string?> CheckJudge()
@@ -231,9 +227,7 @@ internal sealed class StageTraining : IAsyncDisposable
         {
             var figures = training is null ? [] : StepFigures.Of(await Named(training), rate);
             Add(figures, [.. RolloutFigures.Of(batches, fresh, version), .. RolloutFigures.AsTheOracleSees(fresh)]);
-            if (Recipe.JudgeOf(Stage) is JudgeRef.Endpoint)
-                Add(figures, [.. RolloutFigures.OfEndpoint(batches)]);
-            Add(figures, [.. step.Lesson?.Figures.ToList() ?? [], .. step.Figures, .. await gap]);
+            Add(figures, [.. step.Lesson?.Figures.ToList() ?? [], .. step.Figures, .. await gap, .. Judge.FiguresOf(batches)]);
             Progress = Progress with { LabelsLearned = step.Lesson?.Learned ?? 0 };
             if (objective is PpoObjective ppo)
             {
@@ -280,9 +274,7 @@ internal sealed class StageTraining : IAsyncDisposable
     private async Task RestoreSelected()
     {
         await Durable;
-        if (_watch.HasNoVerdict)
-            throw new InvalidDataException($"stage {Stage.Name} learned nothing, because its judge gave no score or verdict on any "
-                + "prompt: try the judge with 'compare' or 'data inspect --grader'");
+        _watch.CheckVerdicts();
         if (_watch.SelectedStep is { } selected && selected < Progress.Step)
             await _training.RestoreAsync(_checkpoints.Read(_context.StepsBefore + selected));
     }

@@ -1,3 +1,4 @@
+using SelfJudge.Preferences.Judging;
 using SelfJudge.Preferences.Probes;
 using SelfJudge.Preferences.Statistics;
 
@@ -10,9 +11,17 @@ internal sealed record JudgeTrust(Estimate? Accuracy, int Prompts, bool IsTruste
     // The judge changes, so old labels say little about it. Fewer than these cannot tell a good judge from chance.
     private const int Latest = 64, Fewest = 16;
 
+    /// <inheritdoc cref="JudgeCheck.PreferenceAccuracy"/>
+    public double? PreferenceAccuracy { get; init; }
+
     /// <summary>A probe is measured on all its labels, each by a fit without it.</summary>
-    public static JudgeTrust Of(Probe? probe) =>
-        probe?.Agreement() is var (accuracy, pairs) ? new(accuracy, pairs, accuracy.Low > 0.5) : new(null, 0, IsTrusted: false);
+    public static JudgeTrust Of(Probe? probe)
+    {
+        if (probe?.Agreement() is not var (accuracy, pairs))
+            return new(null, 0, IsTrusted: false);
+        var alone = JudgeCheck.PassingHead(accuracy.Mean, probe.Preference!.AccuracyAlone, pairs);
+        return new(accuracy, pairs, accuracy.Low > 0.5 || alone is not null) { PreferenceAccuracy = alone };
+    }
 
     /// <param name="hasPassedCheck">Whether the judge was better than chance on held-out pairs, which counts until labels can tell.</param>
     public static JudgeTrust Of(IEnumerable<Labelled> labels, bool hasPassedCheck)

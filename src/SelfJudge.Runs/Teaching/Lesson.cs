@@ -11,7 +11,8 @@ internal sealed record Lesson(IReadOnlyList<PreferencePair> Pairs, IReadOnlyList
     int Learned, IReadOnlyDictionary<string, double> Figures)
 {
     public const string Labels = "teacher/labels", NewLabels = "teacher/new_labels", Accuracy = "teacher/judge_accuracy",
-        AccuracyLow = "teacher/judge_accuracy_low", AccuracyHigh = "teacher/judge_accuracy_high", Trusted = "teacher/judge_trusted";
+        AccuracyLow = "teacher/judge_accuracy_low", AccuracyHigh = "teacher/judge_accuracy_high", Trusted = "teacher/judge_trusted",
+        PreferenceAccuracy = "teacher/preference_accuracy";
 
     public static Dictionary<string, double> FiguresOf(int earlier, int fresh, JudgeTrust trust, bool usesJudge)
     {
@@ -27,6 +28,8 @@ internal sealed record Lesson(IReadOnlyList<PreferencePair> Pairs, IReadOnlyList
             figures[AccuracyLow] = accuracy.Low;
             figures[AccuracyHigh] = accuracy.High;
         }
+        if (trust.PreferenceAccuracy is { } alone)
+            figures[PreferenceAccuracy] = alone;
         return figures;
     }
 }

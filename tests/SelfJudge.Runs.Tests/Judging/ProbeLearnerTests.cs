@@ -2,12 +2,14 @@ using System.Text.Json;
 using SelfJudge.Modeling.Checkpoints;
 using SelfJudge.Modeling.Hosting;
 using SelfJudge.Preferences.Data;
+using SelfJudge.Preferences.Judging;
 using SelfJudge.Preferences.Probes;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Preferences.Templates;
 using SelfJudge.Runs.Folders;
 using SelfJudge.Runs.Judging;
 using SelfJudge.Runs.Logs;
+using SelfJudge.Runs.Teaching;
 using SelfJudge.Tests.Shared;
 
 namespace SelfJudge.Runs.Tests.Judging;
@@ -69,6 +71,24 @@ public sealed class ProbeLearnerTests : IDisposable
         learner = await Learner(5, relevance: 0.8);
         Assert.True(learner.Restore());
         Assert.Equal(0, (await learner.Measure([Pair(3, chosen: "Say 3.")], mayUseLabels: false))!.Accuracy);
+    }
+
+    [Theory]
+    [InlineData(0.6, 0.8, true, "not shown to be better than chance; its part that learns the labels is, with 80 %")]
+    [InlineData(0.5, 0.8, false, "not shown to be better than chance")]
+    [InlineData(0.6, 0.6, false, "not shown to be better than chance")]
+    [InlineData(0.7, 0.8, true, "is better than chance")]
+    public async Task A_probe_above_a_half_passes_by_a_clear_head(double whole, double alone, bool passes, string said)
+    {
+        var learner = await Learner(5, relevance: 0);
+        await learner.Learn([Pair(1), Pair(2)]);
+        Assert.Equal(1, learner.Probe.Preference!.AccuracyAlone);
+        var head = learner.Probe.Preference with { Pairs = 40, Accuracy = whole, AccuracyAlone = alone };
+        ProbeFile.Write(_folder.Path, learner.Probe with { Preference = head });
+        learner.Restore();
+        var check = JudgeCheck.Of((await learner.Measure([], mayUseLabels: true))!.ToFigures());
+        Assert.Equal((whole, passes, passes), (check.Accuracy, check.FindProblem(0) is null, JudgeTrust.Of(learner.Probe).IsTrusted));
+        Assert.EndsWith(said, JudgeCheck.AgainstChance(check.Interval.Low, check.PreferenceAccuracy));
     }
 
     [Fact]

@@ -71,15 +71,20 @@ internal sealed class StageWatch
         : $"{_stage.Name}, step {drift.Step}: the samples drift ({drift}). The stage ends with the next step, and goes back to the model "
             + $"of step {SelectedStep}";
 
-    /// <summary>Whether an endpoint or graders were asked, and never gave a verdict.</summary>
-    public bool HasNoVerdict => _leastUnjudged == 1;
-
     private int? Chosen => _stage.Select switch
     {
         ModelSelection.Health => Alarm?.Step,
         ModelSelection.HeldOut => _best?.StageStep,
         _ => null,
     };
+
+    /// <exception cref="InvalidDataException">An endpoint or graders were asked, and never gave a verdict.</exception>
+    public void CheckVerdicts()
+    {
+        if (_leastUnjudged == 1)
+            throw new InvalidDataException($"stage {_stage.Name} learned nothing, because its judge gave no score or "
+                + "verdict on any prompt: try the judge with 'compare' or 'data inspect --grader'");
+    }
 
     public void Add(MetricsRow step)
     {
