@@ -33,8 +33,13 @@ internal sealed class PageRenderer(IServiceProvider services)
         };
         // The cluster's page is slow only while it waits for a silo, and then its news matter most.
         var longest = typeof(TPage) == typeof(ClusterPage) ? ShortestSeconds : LongestSeconds;
-        return request.Headers.Accept != Events ? Results.Text(await Render(), "text/html; charset=utf-8")
-            : Results.ServerSentEvents(Follow(request.Path + request.QueryString, Render, longest, request.HttpContext.RequestAborted));
+        var address = request.Path + request.QueryString;
+        if (request.Headers.Accept == Events)
+            return Results.ServerSentEvents(Follow(address, Render, longest, request.HttpContext.RequestAborted));
+        // A page that is loaded now must not be set back by an older rendering, such as to a pair that has its label.
+        lock (_shared)
+            _shared.Remove(address);
+        return Results.Text(await Render(), "text/html; charset=utf-8");
 
         Task<string> Render() => HtmlReport.Render<TPage>(services, parameters);
     }
