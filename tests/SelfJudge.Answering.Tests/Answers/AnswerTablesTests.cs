@@ -1,5 +1,6 @@
 using System.Text.Json;
 using ClosedXML.Excel;
+using DocumentFormat.OpenXml.Packaging;
 using SelfJudge.Answering.Answers;
 using SelfJudge.Answering.Models;
 using SelfJudge.Preferences.Data;
@@ -59,6 +60,9 @@ public sealed class AnswerTablesTests : IDisposable
         using var book = new XLWorkbook(_folder.In("out.xlsx"));
         Assert.Equal(row.Concat(["=0", Job]).Select(value => XLCellValue.FromObject(value)),
             book.Worksheet(1).Row(2).Cells().Select(cell => cell.Value));
+        // openpyxl refuses a workbook with an empty fill.
+        using var parts = SpreadsheetDocument.Open(_folder.In("out.xlsx"), isEditable: false);
+        Assert.All(parts.WorkbookPart!.WorkbookStylesPart!.Stylesheet!.Fills!, fill => Assert.True(fill.HasChildren));
     }
 
     [Fact]

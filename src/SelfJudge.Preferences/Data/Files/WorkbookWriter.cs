@@ -25,7 +25,8 @@ internal static class WorkbookWriter
         var header = columns.ToDictionary(name => name, object? (name) => shape.Unnamed.Contains(name) ? null : name);
         var cells = rows.Select(row =>
             columns.ToDictionary(name => name, name => Cell(row.Value(name), shape.Dates.Contains(name))));
-        var plain = new OpenXmlConfiguration { TableStyles = TableStyles.None, AutoFilter = false };
+        // Not TableStyles.None: it writes an empty fill, for which openpyxl and pandas refuse the file.
+        var plain = new OpenXmlConfiguration { AutoFilter = false };
         stream.SaveAs(cells.Prepend(header).ToList(), printHeader: false, "Answers", ExcelType.XLSX, plain);
     }
 
