@@ -47,7 +47,7 @@ internal sealed class SubmissionView(Submission submission, string? file, string
         foreach (var line in _tally.Prompts > 0 ? _tally.Lines() : [])
             Say(line);
         Warn();
-        if (submission.IsGraded && _tally.Scored == 0 && _tally.Prompts == _count)
+        if (submission.IsGraded && _tally.Scored == 0 && _tally.Prompts == answers)
             throw new UserError("the grader scored no answer, so none was chosen by it: try it with 'data inspect --grader'");
         return RunExecutor.Succeeded;
     }

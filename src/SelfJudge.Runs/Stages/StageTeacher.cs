@@ -57,6 +57,9 @@ internal sealed class StageTeacher : IStageTeacher
             await Ask(sum, graders, step, cancellation);
         else
             _labels = _book.Labels(_questions);
+        if (!_teacher.IsPerson && step == Stage.Steps && _labels.Count > 0 && _labels.TrueForAll(label => label.IsSkipped))
+            throw new InvalidDataException($"stage {Stage.Name}: the teacher scored none of the {_labels.Count} prompts "
+                + "that it was asked about: try it with 'data inspect --grader'");
         List<Labelled> earlier = [.. _labels.Take(progress.LabelsLearned)];
         List<Labelled> fresh = [.. _labels.Skip(earlier.Count).TakeWhile(labelled => labelled.Question.Step <= step)];
         // The step's samples were graded by the judge as it was before these labels.
