@@ -1,6 +1,7 @@
 using System.Diagnostics.Metrics;
 using Microsoft.Extensions.DependencyInjection;
 using OpenTelemetry.Metrics;
+using SelfJudge.Runs.Logs;
 
 namespace SelfJudge.Hosting;
 
@@ -12,10 +13,10 @@ internal static class OwnMetrics
 {
     // The exporter keeps room for two thousand series per instrument unless told otherwise: a hundred megabytes of small
     // objects, which every garbage collection then looks through.
-    private const int SeriesPerInstrument = 200;
+    private const int SeriesPerInstrument = RunInstruments.MostSeries;
 
-    // Every figure of every kind of stage is a stream.
-    private const int MetricStreams = 10_000;
+    // Every figure of every kind of stage is a stream, and a new one each time that its gauge is renewed.
+    private const int MetricStreams = 100_000;
 
     public static void AddOwnMetrics(this IServiceCollection services, params string[] meters)
     {

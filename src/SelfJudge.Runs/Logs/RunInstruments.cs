@@ -10,7 +10,13 @@ public sealed class RunInstruments : IDisposable
 {
     public const string MeterName = "SelfJudge.Actors";
 
+    /// <summary>How many series of one gauge an exporter must have room for.</summary>
+    internal const int MostSeries = 200;
+
     private readonly Meter _meter;
+    private readonly IMeterFactory? _meters;
+    private readonly HashSet<(string Run, string Stage)> _exported = [];
+    private Meter _gauges;
     private readonly ConcurrentDictionary<string, ConcurrentDictionary<(string Run, string Stage), double>> _values =
         new(StringComparer.Ordinal);
 
@@ -23,6 +29,8 @@ public sealed class RunInstruments : IDisposable
     internal RunInstruments(IModelHost? host, IMeterFactory? meters)
     {
         _meter = NewMeter(meters);
+        _meters = meters;
+        _gauges = NewMeter(meters);
         if (host is null)
             return;
         Count("sampled_tokens", () => host.Status.Totals.SampledTokens, "Tokens that the model host has sampled.");
@@ -41,8 +49,18 @@ public sealed class RunInstruments : IDisposable
     /// <summary>Sets the figures of a stage's last step.</summary>
     public void Record(string run, string stage, IReadOnlyDictionary<string, double> figures)
     {
-        foreach (var (name, value) in figures)
-            _values.GetOrAdd(name, NewGauge)[(run, stage)] = value;
+        lock (_exported)
+        {
+            if (_exported.Count >= MostSeries && !_exported.Contains((run, stage)))
+                RenewGauges();
+            _exported.Add((run, stage));
+            foreach (var (name, value) in figures)
+            {
+                if (!_values.ContainsKey(name))
+                    AddGauge(name);
+                _values[name][(run, stage)] = value;
+            }
+        }
     }
 
     /// <summary>Forgets a run's figures.</summary>
@@ -53,18 +71,31 @@ public sealed class RunInstruments : IDisposable
                 series.TryRemove(key, out _);
     }
 
-    public void Dispose() => _meter.Dispose();
+    public void Dispose()
+    {
+        _meter.Dispose();
+        _gauges.Dispose();
+    }
 
     /// <summary>A meter that ends with its owner. Its scope tells the silos of one process apart.</summary>
     internal static Meter NewMeter(IMeterFactory? meters) => new(new MeterOptions(MeterName) { Scope = meters });
 
-    private ConcurrentDictionary<(string Run, string Stage), double> NewGauge(string name)
+    // OpenTelemetry keeps a place for every series that it has seen, until the series' meter ends.
+    private void RenewGauges()
     {
-        var series = new ConcurrentDictionary<(string Run, string Stage), double>();
-        _meter.CreateObservableGauge(name, () =>
+        _exported.IntersectWith(_values.Values.SelectMany(series => series.Keys));
+        _gauges.Dispose();
+        _gauges = NewMeter(_meters);
+        foreach (var name in _values.Keys)
+            AddGauge(name);
+    }
+
+    private void AddGauge(string name)
+    {
+        var series = _values.GetOrAdd(name, _ => new());
+        _gauges.CreateObservableGauge(name, () =>
             series.Select(v =>
                 new Measurement<double>(v.Value, KeyValuePair.Create<string, object?>("run", v.Key.Run),
                 KeyValuePair.Create<string, object?>("stage", v.Key.Stage))), description: $"The last step's {name}, as in metrics.jsonl.");
-        return series;
     }
 }
