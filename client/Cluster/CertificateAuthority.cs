@@ -41,13 +41,14 @@ internal sealed class CertificateAuthority : IDisposable
 
     /// <summary>Makes a machine's certificate, by which its silos are let in, and browsers know their pages.</summary>
     /// <returns>The file; its key is beside it.</returns>
-    public string IssueSilo(string host) => Issue(host, [Serving, Calling], names =>
+    public string IssueSilo(string host, string[] aliases) => Issue(host, [Serving, Calling], names =>
     {
         names.AddDnsName(ClusterCertificates.SiloName);
-        if (IPAddress.TryParse(host, out var address))
-            names.AddIpAddress(address);
-        else
-            names.AddDnsName(host);
+        foreach (var name in aliases.Prepend(host))
+            if (IPAddress.TryParse(name, out var address))
+                names.AddIpAddress(address);
+            else
+                names.AddDnsName(name);
     });
 
     /// <summary>Makes the certificate by which somebody's consoles are let in.</summary>

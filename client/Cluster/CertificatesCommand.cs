@@ -17,11 +17,12 @@ internal static class CertificatesCommand
             Required = true
         };
         var hosts = Names("--host", "The name or address of a machine that runs silos. Its certificate is HOST.pem.");
+        var aliases = Names("--alias", "A further name for these hosts, such as that of an ingress.");
         var clients = Names("--client", "The name of a console user, which silos log. The certificate is NAME.pem.");
         clients.DefaultValueFactory = _ => ["client"];
         var command = new Command("certificates", "Make certificates for a cluster that spans machines.")
         {
-            output, hosts, clients
+            output, hosts, aliases, clients
         };
         command.SetAction(parse =>
         {
@@ -33,7 +34,7 @@ internal static class CertificatesCommand
             {
                 using var authority = CertificateAuthority.OpenOrMake(folder);
                 foreach (var host in machines)
-                    Console.WriteLine($"silos on {host}: {authority.IssueSilo(host)}");
+                    Console.WriteLine($"silos on {host}: {authority.IssueSilo(host, parse.GetValue(aliases) ?? [])}");
                 foreach (var name in people)
                     Console.WriteLine($"consoles of {name}: {authority.IssueClient(name)}");
             }

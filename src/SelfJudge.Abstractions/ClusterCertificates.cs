@@ -23,15 +23,23 @@ public sealed class ClusterCertificates : Credentials
     private readonly string _file;
     private readonly X509Certificate2Collection _authorities;
 
+    // Sends the issuers along with the certificate; null if there are none.
+    private readonly SslStreamCertificateContext? _chain;
+
     private ClusterCertificates(string file, X509Certificate2 own, X509Certificate2Collection authorities)
     {
         _file = file;
         Own = own;
         _authorities = authorities;
+        Issuers = [.. ReadAll(file).Skip(1)];
+        _chain = Issuers.Count == 0 ? null : SslStreamCertificateContext.Create(own, Issuers, offline: true);
     }
 
     /// <summary>The certificate of this process, with its key.</summary>
     public X509Certificate2 Own { get; }
+
+    /// <summary>The intermediate authorities that follow the certificate in its file.</summary>
+    internal X509Certificate2Collection Issuers { get; }
 
     public override string Called => "a certificate for it";
 
@@ -40,29 +48,35 @@ public sealed class ClusterCertificates : Credentials
     /// <exception cref="IOException">A file cannot be read, or the cluster would reject the certificate.</exception>
     public static ClusterCertificates Open(string certificate, string key, string authority, bool isSilo)
     {
-        var authorities = Read(authority, () =>
-        {
-            var read = new X509Certificate2Collection();
-            read.ImportFromPemFile(authority);
-            return read;
-        });
-        if (authorities.Count == 0)
-            throw new IOException($"{authority} holds no certificate of an authority");
+        var authorities = ReadAuthorities(authority);
         var opened = new ClusterCertificates(certificate, Read($"{certificate} with the key {key}", () => WithKey(certificate, key)),
             authorities);
         using var chain = new X509Chain { ChainPolicy = opened.Trust() };
+        chain.ChainPolicy.ExtraStore.AddRange(opened.Issuers);
         if (!chain.Build(opened.Own))
             throw new IOException($"{certificate} is of no use here: "
                 + (chain.ChainStatus.Any(s => s.Status == X509ChainStatusFlags.NotTimeValid)
                     ? $"it is valid from {opened.Own.NotBefore:yyyy-MM-dd} to {opened.Own.NotAfter:yyyy-MM-dd}"
+                    : chain.ChainElements.Any(link => authorities.Contains(link.Certificate))
+                        && chain.ChainStatus.Any(s => s.Status == X509ChainStatusFlags.PartialChain)
+                    ? $"{authority} holds only an intermediate authority: add its root"
                     : $"{authority} has not signed it"));
         return !isSilo || opened.Own.MatchesHostname(SiloName) ? opened
             : throw new IOException($"{certificate} is not a silo's: it is not made out to {SiloName}");
     }
 
     /// <summary>The TLS options for calling a server whose certificate is issued to the given name or address.</summary>
-    public SslClientAuthenticationOptions To(string name) =>
-        new() { TargetHost = name, ClientCertificates = [Own], CertificateChainPolicy = Trust() };
+    public SslClientAuthenticationOptions To(string name) => new()
+    {
+        TargetHost = name,
+        ClientCertificates = [Own],
+        ClientCertificateContext = _chain,
+        CertificateChainPolicy = Trust(),
+    };
+
+    /// <summary>Trusts only the authorities in a PEM file.</summary>
+    /// <exception cref="IOException">The file holds none.</exception>
+    internal static X509ChainPolicy TrustIn(string file) => TrustIn(ReadAuthorities(file));
 
     public override void Show(IConnectionBuilder connections)
     {
@@ -74,7 +88,9 @@ public sealed class ClusterCertificates : Credentials
             OnAuthenticateAsClient = (_, options) =>
             {
                 options.TargetHost = SiloName;
-                ((SslClientAuthenticationOptions)options.SslClientAuthenticationOptions).CertificateChainPolicy = Trust();
+                var tls = (SslClientAuthenticationOptions)options.SslClientAuthenticationOptions;
+                tls.CertificateChainPolicy = Trust();
+                tls.ClientCertificateContext = _chain;
             },
         });
         connections.Use(next => async connection =>
@@ -97,7 +113,13 @@ public sealed class ClusterCertificates : Credentials
             LocalCertificate = Own,
             SslProtocols = SslProtocols.None,
             OnAuthenticateAsServer = (_, options) =>
-                ((SslServerAuthenticationOptions)options.SslServerAuthenticationOptions).CertificateChainPolicy = Trust(),
+            {
+                var tls = (SslServerAuthenticationOptions)options.SslServerAuthenticationOptions;
+                tls.CertificateChainPolicy = Trust();
+                tls.ServerCertificateContext = _chain;
+                if (_chain is not null)
+                    tls.ServerCertificateSelectionCallback = null;
+            },
             RemoteCertificateValidation = (certificate, _, errors) => errors == SslPolicyErrors.None
                 && (certificate.MatchesHostname(SiloName) || (!ofSilos && certificate.MatchesHostname(ClientName))),
         });
@@ -137,7 +159,9 @@ public sealed class ClusterCertificates : Credentials
     }
 
     // Only the cluster's authority is trusted, not the system's. Certificates are never revoked.
-    private X509ChainPolicy Trust()
+    private X509ChainPolicy Trust() => TrustIn(_authorities);
+
+    private static X509ChainPolicy TrustIn(X509Certificate2Collection authorities)
     {
         var policy = new X509ChainPolicy
         {
@@ -145,9 +169,19 @@ public sealed class ClusterCertificates : Credentials
             RevocationMode = X509RevocationMode.NoCheck,
             DisableCertificateDownloads = true
         };
-        policy.CustomTrustStore.AddRange(_authorities);
+        policy.CustomTrustStore.AddRange(authorities);
         return policy;
     }
+
+    private static X509Certificate2Collection ReadAuthorities(string file) =>
+        ReadAll(file) is [_, ..] all ? all : throw new IOException($"{file} holds no certificate of an authority");
+
+    private static X509Certificate2Collection ReadAll(string file) => Read(file, () =>
+    {
+        var read = new X509Certificate2Collection();
+        read.ImportFromPemFile(file);
+        return read;
+    });
 
     private static X509Certificate2 WithKey(string certificate, string key)
     {

@@ -7,6 +7,7 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
+using Microsoft.AspNetCore.Server.Kestrel.Https;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using SelfJudge.Abstractions;
@@ -40,13 +41,18 @@ internal static class PageAccess
 
     public static void Configure(WebApplicationBuilder builder, ServerOptions options)
     {
-        var certificate = (options.Credentials as ClusterCertificates)?.Own;
+        var certificates = options.Credentials as ClusterCertificates;
+        var certificate = certificates?.Own;
         builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel =>
         {
             kestrel.AddServerHeader = false;
             kestrel.Limits.MaxRequestBodySize = LongestRequest;
             if (IsPublic(options))
-                kestrel.Listen(options.Listen, options.HttpPort, endpoint => endpoint.UseHttps(certificate!));
+                kestrel.Listen(options.Listen, options.HttpPort, endpoint => endpoint.UseHttps(new HttpsConnectionAdapterOptions
+                {
+                    ServerCertificate = certificate,
+                    ServerCertificateChain = certificates!.Issuers,
+                }));
             else
                 kestrel.Listen(IPAddress.Loopback, options.HttpPort);
         });
