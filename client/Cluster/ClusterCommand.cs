@@ -32,20 +32,26 @@ internal static class ClusterCommand
             var processes = address.IsLocal ? LocalCluster.Require().Silos : [];
             var jobs = Array.FindAll(await JobSummary.List(session.Grains), job => job.IsActive);
             var pages = address.PageOf("/cluster");
+            var view = await session.Grains.GetGrain<IClusterViewGrain>(0).Look();
+            var warnings = view.NameClashes.Append(view.StoreProblem).OfType<string>();
             if (parse.GetValue(json))
             {
-                JsonOption.Print(new { silos, Hosts = hosts.SelectMany(h => h), processes, jobs, pages });
+                JsonOption.Print(new { silos, Hosts = hosts.SelectMany(h => h), processes, jobs, pages, warnings });
                 return;
             }
 
             // A host whose silo has ended is still missed, unless it was removed.
             var rows = from silo in silos.Union(hosts.Select(h => h.Key))
                        from host in hosts[silo].DefaultIfEmpty()
-                       select Row(silo, host, processes.FirstOrDefault(process => process.Address == silo));
+                       let displaced = view.Silos.FirstOrDefault(seen => seen.Address == silo && seen.HasModelHost)
+                       select host is null && displaced is not null ? [silo, displaced.Name, "unused", "", "", "", ""]
+                           : Row(silo, host, processes.FirstOrDefault(process => process.Address == silo));
             Tables.Print(["silo", "name", "state", "device", "queue", "process", "restarts"],
                 rows.OrderBy(row => row[1], StringComparer.Ordinal));
             foreach (var host in hosts.SelectMany(h => h).Where(host => host.Versions.Count > 0))
                 Console.WriteLine($"{host.Name} has {string.Join(", ", host.Versions.Select(v => $"{v.Key} version {v.Value}"))}");
+            foreach (var warning in warnings)
+                Console.WriteLine($"warning: {warning}");
             Console.WriteLine(jobs.Length == 0 ? "no job is active" : "active jobs:");
             foreach (var job in jobs)
                 Console.WriteLine($"  {job.Id}: {job.Activity}, {job.Done}/{job.Total}");

@@ -30,6 +30,8 @@ internal sealed class ClusterSupervisor(ClusterLayout layout) : IAsyncDisposable
                 if (!await member.Process!.Ready(cancellation))
                     throw new UserError($"{member.Silo.Name} did not start: {member.Process.LastWords}");
         _members.ForEach(member => member.HasServed = true);
+        foreach (var warning in _members[0].Process!.StoreWarnings)
+            Console.WriteLine($"warning: {warning}");
         if (LocalCluster.Kept.Last is { Cluster: var earlier })
             await Jobs.TakeUp(earlier);
         Publish();

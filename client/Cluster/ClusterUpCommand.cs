@@ -75,7 +75,7 @@ internal sealed class ClusterUpCommand
     {
         var option = new Option<string?>($"--{kind}") { Description = $"HOST:PORT of a {kind} server that keeps the cluster's state." };
         option.Validators.Add(result =>
-            Options.Refuse(result, text => Options.ParseAddress(text) is null ? "write it as HOST:PORT" : null));
+            AddressErrors.Refuse(result, text => Options.ParseAddress(text) is not null, "write it as HOST:PORT"));
         return option;
     }
 

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Diagnostics;
 using SelfJudge.Hosting;
 
@@ -28,6 +29,9 @@ internal sealed class SiloProcess : IDisposable
     public Task Ended { get; }
 
     public bool WasReady => _ready.Task.IsCompleted;
+
+    /// <summary>The warnings about the store that it logged at its start.</summary>
+    public ConcurrentQueue<string> StoreWarnings { get; } = [];
 
     /// <summary>What it last said on standard error, or else how it ended.</summary>
     public string LastWords
@@ -84,6 +88,8 @@ internal sealed class SiloProcess : IDisposable
                 continue;
             if (isError && line.Length > 0)
                 LastWords = line;
+            if (line.StartsWith($"warn: {typeof(StoreSetup)}[", StringComparison.Ordinal))
+                StoreWarnings.Enqueue(ClusterLog.Brief(line)!);
             lock (_lock)
                 ClusterLog.Append(_log, line);
             if (!isError && line.StartsWith(SiloCommand.Ready, StringComparison.Ordinal))

@@ -26,7 +26,7 @@ internal sealed class ClusterChoice
             Description = $"A running cluster: local for that of 'cluster up', a silo's gateway as HOST:PORT, or its server as "
                 + $"{ClusterStore.Addresses}. {Variable} can name it too. {otherwise}",
         };
-        _cluster.Validators.Add(result => Options.Refuse(result, text => IsOne(text) ? null : HowToWrite));
+        _cluster.Validators.Add(result => AddressErrors.Refuse(result, IsOne, HowToWrite));
     }
 
     public void AddTo(Command command)
@@ -47,7 +47,7 @@ internal sealed class ClusterChoice
         null or "" => null,
         LocalCluster.Name => Local(parse),
         var text when IsOne(text) => ClusterAddress.Parse(text) with { Tls = Certificates(parse) },
-        var text => throw new UserError($"{Variable}={text}: {HowToWrite}"),
+        var text => throw new UserError($"{Variable}={AddressErrors.Describe(text, HowToWrite)}"),
     };
 
     /// <summary>Whether the command line names a cluster, and not only the environment.</summary>

@@ -2,11 +2,12 @@ using System.CommandLine;
 using System.CommandLine.Invocation;
 using System.CommandLine.Parsing;
 using System.Text;
+using System.Text.RegularExpressions;
 
 namespace SelfJudge.CommandLine;
 
 /// <summary>Runs a program's commands. Reports any error in one clear line, and shuts down gracefully on request.</summary>
-public static class CommandLineProgram
+public static partial class CommandLineProgram
 {
     public const int Failed = 1;
 
@@ -46,10 +47,11 @@ public static class CommandLineProgram
         // Who names no command sees which there are; any other mistake is one line.
         if (parse.Action is ParseErrorAction && (parse.UnmatchedTokens.Count > 0 || parse.CommandResult.Command.Subcommands.Count == 0))
         {
-            await Console.Error.WriteLineAsync(parse.UnmatchedTokens.Count > 0
+            var mistake = parse.UnmatchedTokens.Count > 0
                 ? Unknown(Mistyped(parse) ?? parse.UnmatchedTokens[0], parse.CommandResult.Command,
                     parse.CommandResult.Command.Options.FirstOrDefault(o => o.Required && parse.GetResult(o) is not { Implicit: false }))
-                : parse.Errors[0].Message);
+                : parse.Errors[0].Message;
+            await Console.Error.WriteLineAsync(PasswordOfUrl().Replace(mistake, "***"));
             return Failed;
         }
         using var termination = parse.Action is AsynchronousCommandLineAction ? new Termination() : null;
@@ -91,6 +93,9 @@ public static class CommandLineProgram
                 ? $"'{path}' needs {missing.Name}: if {word} is meant for it, write {missing.Name} {word}"
             : $"{word} is more than '{path}' takes: put a text with spaces between quotes, or see '{path} --help'";
     }
+
+    [GeneratedRegex(@"(?<=://[^\s:/]*:)\S+(?=@)")]
+    private static partial Regex PasswordOfUrl();
 
     // An unknown option is taken for an argument where the command has room for one, and only its value is left over.
     private static string? Mistyped(ParseResult parse) => parse.CommandResult.Children.OfType<ArgumentResult>().SelectMany(a => a.Tokens)

@@ -74,7 +74,8 @@ public static class Options
 
     /// <summary>Parses HOST:PORT, with PORT from 1 to 65535; null if the text is not such an address.</summary>
     public static DnsEndPoint? ParseAddress(string text) =>
-        !text.Contains('/', StringComparison.Ordinal) && text.LastIndexOf(':') is > 0 and var colon
+        !text.Any("/@=,;?".Contains) && text.LastIndexOf(':') is > 0 and var colon
+            && (!text[..colon].Contains(':') || IPAddress.TryParse(text[..colon], out _))
             && ushort.TryParse(text[(colon + 1)..], NumberStyles.None, CultureInfo.InvariantCulture, out var port) && port > 0
             ? new DnsEndPoint(text[..colon] is ['[', _, .., ']'] ? text[1..(colon - 1)] : text[..colon], port) : null;
 

@@ -12,7 +12,6 @@ using Orleans.Dashboard;
 using SelfJudge.Abstractions;
 using SelfJudge.Answering;
 using SelfJudge.Grains.Prompts;
-using SelfJudge.Grains.Runs;
 using SelfJudge.Hosting.Access;
 using SelfJudge.Hosting.Clustering;
 using SelfJudge.Modeling.Hosting;
@@ -75,6 +74,7 @@ public sealed class SelfJudgeServer : IAsyncDisposable
             GatewayPort = requested.GatewayPort != 0 ? requested.GatewayPort : free.Numbers[1],
             HttpPort = requested.HttpPort != 0 ? requested.HttpPort : free.Numbers[2],
             Advertise = requested.Advertise ?? requested.Listen,
+            Store = requested.Store is { } server ? server with { Cluster = requested.ClusterId } : null,
             Credentials = requested.Credentials ?? UserSecret.OpenOrMake(),
         };
         // No file is watched for changes: every file of a run that lies below the working directory would be an event.
@@ -83,12 +83,12 @@ public sealed class SelfJudgeServer : IAsyncDisposable
         builder.Logging.ClearProviders();
         // The program that holds the silo says when it is to end.
         builder.Services.AddSingleton<IHostLifetime, OwnersLifetime>();
-        // Without colours: what others wrote into a message stays visible, and so would these.
         StoreWatch? storeWatch = null;
         if (options.LogToConsole)
-            builder.Logging.AddSimpleConsole(c => (c.SingleLine, c.ColorBehavior) = (true, LoggerColorBehavior.Disabled))
+            builder.Logging.AddSimpleConsole(console => Format(console, options))
                 .AddFilter(level => level >= LogLevel.Warning).AddFilter("SelfJudge", LogLevel.Information)
                 .AddFilter(typeof(SiloReporter).FullName, LogLevel.Warning) // Orleans logs its ring under this name
+                .AddFilter("Microsoft.AspNetCore.HostFiltering", LogLevel.Information) // names a host that it refuses
                 .ClearProviders().Services.AddSingleton<ILoggerProvider>(s => new StartLogFilter(
                     new OutageLogFilter(ActivatorUtilities.CreateInstance<ConsoleLoggerProvider>(s), () => storeWatch),
                     s.GetRequiredService<TimeProvider>()));
@@ -105,12 +105,15 @@ public sealed class SelfJudgeServer : IAsyncDisposable
         {
             builder.Services.AddSingleton<HostWatch>();
             builder.Services.AddHostedService(s => s.GetRequiredService<HostWatch>());
+            builder.Services.AddHostedService<NameWatch>();
         }
         if (options.Store is { } store)
         {
             builder.Services.Configure<HostOptions>(o => o.ShutdownTimeout = OrderedEnd);
-            builder.Services.AddSingleton(store).AddSingleton<StoreWatch>().AddHostedService(s => s.GetRequiredService<StoreWatch>());
+            builder.Services.AddSingleton(store);
         }
+        if (options.OwnsProcess)
+            builder.Services.AddSingleton<IFatalErrorHandler, SiloEnd>();
         if (IsLasting(options))
             builder.Services.AddSingleton<RunWatch>().AddHostedService(s => s.GetRequiredService<RunWatch>());
         if (options.Store is not null || options.Primary is not null)
@@ -119,6 +122,7 @@ public sealed class SelfJudgeServer : IAsyncDisposable
         builder.Services.AddSingleton(s => new RunCatalog(() => FoldersOf(options))
         {
             Grains = s.GetRequiredService<IGrainFactory>(),
+            Monitor = s.GetRequiredService<ClusterMonitor>(),
             Dashboard = "/dashboard",
             TakesRuns = !options.IsEmbedded,
             IsLocalCluster = options.IsSupervised,
@@ -147,17 +151,19 @@ public sealed class SelfJudgeServer : IAsyncDisposable
         return new SelfJudgeServer(app, options, free);
     }
 
-    /// <exception cref="IOException">The cluster's store cannot be reached.</exception>
+    /// <exception cref="IOException">The cluster's store cannot be reached or used.</exception>
     /// <exception cref="AuthenticationException">The cluster is another user's.</exception>
     public async Task StartAsync(CancellationToken cancellation = default)
     {
         // Before a model host begins to load anything.
-        if (Options.Store is { } store)
-            await store.Try(cancellation);
         if (Options.Primary is { } primary)
             await TryPrimary(primary, cancellation);
+        var store = _app.Services.GetService<StoreSetup>();
+        if (store is not null)
+            await store.BeforeJoining(cancellation);
         _ = _app.Services.GetServices<RegisteredGrader>(); // a wrong one must stop the silo before it joins
         await _app.StartAsync(cancellation);
+        store?.AfterJoining();
         // What a model host does is to be seen before, and without, a run that trains on it.
         _ = _app.Services.GetRequiredService<RunInstruments>();
         _ = _app.Services.GetRequiredService<HealthInstruments>();
@@ -202,6 +208,15 @@ public sealed class SelfJudgeServer : IAsyncDisposable
         }
     }
 
+    private static void Format(SimpleConsoleFormatterOptions console, ServerOptions options)
+    {
+        console.SingleLine = true;
+        // Control characters that others wrote into a message are made visible, and colours would be too.
+        console.ColorBehavior = LoggerColorBehavior.Disabled;
+        // A supervisor adds the time itself.
+        console.TimestampFormat = options.IsSupervised ? null : "yyyy-MM-dd HH:mm:ss ";
+    }
+
     // Whether jobs outlive the silo. A console's own silo ends with its one command.
     private static bool IsLasting(ServerOptions options) =>
         options.Store is not null || options is { Storage: not null, IsEmbedded: false };
@@ -218,12 +233,7 @@ public sealed class SelfJudgeServer : IAsyncDisposable
     {
         if (IsLasting(options))
         {
-            silo.Services.AddSingleton(s => new RunGrainOptions
-            {
-                GoesOnByItself = true,
-                Store = options.Store?.Product,
-                IsStoreAway = () => s.GetService<StoreWatch>() is { IsAway: true },
-            });
+            StoreSetup.AddTo(silo.Services, options);
             silo.Services.AddSingleton(new PromptGrainOptions { ResendAfter = ResendPeriod });
         }
         silo.AddSelfJudgeGrains(options.ModelHost?.Name);
@@ -260,8 +270,9 @@ public sealed class SelfJudgeServer : IAsyncDisposable
         {
             // Now, so that a file which cannot be used is an error of its own, and not one of a host half started.
             var connection = SqliteStorage.Prepare(storage);
-            silo.AddAdoNetGrainStorageAsDefault(o => (o.Invariant, o.ConnectionString) = (SqliteStorage.Invariant, connection));
-            silo.Services.AddSingleton(_ => new SqliteRecords(connection));
+            silo.AddAdoNetGrainStorageAsDefault(o =>
+                (o.Invariant, o.ConnectionString, o.DeleteStateOnClear) = (SqliteStorage.Invariant, connection, true));
+            silo.Services.AddSingleton(s => new SqliteRecords(connection, new(storage), s.GetService<StoreWatch>()));
         }
         else
             silo.AddMemoryGrainStorageAsDefault();

@@ -1,5 +1,8 @@
 using System.Net;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Options;
+using Orleans.Configuration;
+using Orleans.GrainDirectory;
 using Orleans.Serialization;
 using Orleans.Storage;
 using SelfJudge.Grains.Training;
@@ -29,6 +32,33 @@ public sealed class PostgresTablesTests : IDisposable
             new(source, cluster, new OrleansGrainStorageSerializer(services.GetRequiredService<Serializer>()));
         await AssertStates(Of("ours"), Of("theirs"));
         await AssertDirectory(Of("ours"), Of("theirs"));
+        await AssertMembers(new PostgresMembership(source, Options.Create(new ClusterOptions { ClusterId = "ours" })));
+    }
+
+    private static async Task AssertMembers(PostgresMembership table)
+    {
+        await table.InitializeMembershipTable(tryInitTableVersion: true);
+        var then = DateTime.UnixEpoch;
+        var silo = new MembershipEntry
+        {
+            SiloAddress = At(1).SiloAddress!,
+            SiloName = "one",
+            HostName = "here",
+            StartTime = then,
+            IAmAliveTime = then,
+        };
+        var first = (await table.ReadAll()).Version.Next();
+        Assert.False(await table.UpdateRow(silo, "", first));
+        Assert.True(await table.InsertRow(silo, first));
+        var second = (await table.ReadAll()).Version.Next();
+        Assert.False(await table.InsertRow(silo, second));
+        silo.Status = SiloStatus.Dead;
+        silo.SuspectTimes = [new(At(2).SiloAddress!, then), new(At(3).SiloAddress!, then.AddSeconds(1))];
+        Assert.False(await table.UpdateRow(silo, "", first));
+        Assert.True(await table.UpdateRow(silo, "", second));
+        Assert.Equal(silo.ToFullString(), Assert.Single((await table.ReadRow(silo.SiloAddress)).Members).Item1.ToFullString());
+        await table.CleanupDefunctSiloEntries(then.AddDays(1));
+        Assert.Empty((await table.ReadAll()).Members);
     }
 
     private static async Task AssertStates(PostgresTables storage, PostgresTables others)
@@ -39,7 +69,7 @@ public sealed class PostgresTablesTests : IDisposable
         Assert.Equal((0L, false), (theirs.State!.Epoch, theirs.RecordExists));
     }
 
-    private static async Task AssertDirectory(PostgresTables directory, PostgresTables others)
+    internal static async Task AssertDirectory(IGrainDirectory directory, IGrainDirectory others)
     {
         GrainAddress first = At(1), second = At(2), third = At(3);
         Assert.Null(await directory.Lookup(Grain));
@@ -62,7 +92,7 @@ public sealed class PostgresTablesTests : IDisposable
         Assert.Null(await directory.Lookup(Grain));
     }
 
-    private static GrainAddress At(int port) => new()
+    internal static GrainAddress At(int port) => new()
     {
         GrainId = Grain,
         SiloAddress = SiloAddress.New(IPAddress.Loopback, port, 1),

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
+using Microsoft.Extensions.DependencyInjection;
 using Orleans.Streams;
 using SelfJudge.Abstractions;
 using SelfJudge.Grains.Prompts;
@@ -8,6 +9,7 @@ using SelfJudge.Grains.Training;
 using SelfJudge.Modeling.Hosting;
 using SelfJudge.Preferences.Methods;
 using SelfJudge.Preferences.Recipes;
+using SelfJudge.Runs.Logs;
 using SelfJudge.Tests.Shared;
 
 namespace SelfJudge.Hosting.Tests;
@@ -111,6 +113,23 @@ public sealed partial class SelfJudgeServerTests : IAsyncLifetime
             Assert.True(DateTime.UtcNow < deadline, "the figures of a stage outlive it");
     }
 
+    [Fact]
+    public async Task Stages_that_have_ended_leave_their_places_to_later_ones()
+    {
+        var instruments = _server.Services.GetRequiredService<RunInstruments>();
+        var figures = new Dictionary<string, double> { ["step_time"] = 1 };
+        instruments.Record("measured", "early", figures);
+        foreach (var stages in Enumerable.Range(0, 450).Chunk(150))
+        {
+            Array.ForEach(stages, stage => instruments.Record("other", $"{stage}", figures));
+            Assert.DoesNotContain("otel_metric_overflow", await _http.GetStringAsync("metrics"));
+            instruments.Forget("other");
+            await Task.Delay(400); // until the exporter's cached answer has expired
+        }
+        instruments.Record("measured", "late", figures);
+        Assert.Equal(2, (await Series("step_time")).Count);
+    }
+
     // What the alerts and the dashboard of deploy/monitoring ask Prometheus for.
     private async Task AssertMonitored()
     {
@@ -122,7 +141,7 @@ public sealed partial class SelfJudgeServerTests : IAsyncLifetime
         Assert.All(watched, name => Assert.Matches($"(?m)^{name}[{{ ]", metrics));
     }
 
-    [GeneratedRegex(@"\b(?:(?:model_host|orleans|idle_ratio|policy|silo_memory)_[a-z_]+|step_time|loss)\b")]
+    [GeneratedRegex(@"\b(?:(?:model_host|orleans|idle_ratio|policy|silo_memory|silo_store)_[a-z_]+|step_time|loss)\b")]
     private static partial Regex Metric();
 
     private async Task<List<string>> Series(string name) =>

@@ -14,7 +14,7 @@ public sealed class StoreWatchTests : IDisposable
     private readonly StoreWatch _watch;
 
     public StoreWatchTests() =>
-        _watch = new StoreWatch(new RedisStore(_server.Address), TimeProvider.System, NullLogger<StoreWatch>.Instance);
+        _watch = new StoreWatch(NewProbe(), TimeProvider.System, NullLogger<StoreWatch>.Instance);
 
     public void Dispose()
     {
@@ -41,7 +41,7 @@ public sealed class StoreWatchTests : IDisposable
     {
         _server.Hangs = true;
         var time = new FakeTimeProvider();
-        using var watch = new StoreWatch(new RedisStore(_server.Address), time, NullLogger<StoreWatch>.Instance);
+        using var watch = new StoreWatch(NewProbe(), time, NullLogger<StoreWatch>.Instance);
         using var log = new Messages();
         using var filter = new OutageLogFilter(log, () => watch);
         filter.CreateLogger("Orleans.Runtime").Log(LogLevel.Warning, 0, "late", null, (text, _) => text);
@@ -72,6 +72,8 @@ public sealed class StoreWatchTests : IDisposable
             _server.Break();
         }
     }
+
+    private StoreProbe NewProbe() => new(new RedisStore(_server.Address));
 
     private sealed class Messages : ILoggerProvider, ILogger
     {

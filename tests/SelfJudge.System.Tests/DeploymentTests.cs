@@ -56,7 +56,8 @@ public sealed partial class DeploymentTests
         var help = (await ConsoleProcess.Run(Programs.Silo, Deploy, "--help")).Output;
         var given = Files("*").SelectMany(f => Variable().Matches(File.ReadAllText(f)).Select(m =>
                 m.Groups[1].Value.ToLowerInvariant().Replace('_', '-')))
-            .Concat(Files("silo.yaml").SelectMany(f => Key().Matches(File.ReadAllText(f)).Select(m => m.Groups[1].Value)))
+            .Concat(Files("silo.yaml").Concat(Files("gpu-?.yaml"))
+                .SelectMany(f => Key().Matches(File.ReadAllText(f)).Select(m => m.Groups[1].Value)))
             .Distinct().ToList();
         Assert.Contains("redis", given);
         Assert.All(given, option => Assert.Contains($"  --{option} ", help, StringComparison.Ordinal));

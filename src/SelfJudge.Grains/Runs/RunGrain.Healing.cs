@@ -117,7 +117,7 @@ public sealed partial class RunGrain
                 && e is TimeoutException or StageLeftException or UnknownModelException or FencedException))
             {
                 var ended = _execution!;
-                if (ended.HasAdvanced)
+                if (ended.HasAdvanced || options.IsStoreAway())
                     failures = 0;
                 if (failures++ == 0)
                     since = time.GetTimestamp();
@@ -181,9 +181,12 @@ public sealed record RunGrainOptions
     /// <summary>The name of the server that keeps the cluster's state outside the silos, such as Redis; null if there is none.</summary>
     public string? Store { get; init; }
 
-    /// <summary>Whether the store is not answering at the moment.</summary>
+    /// <summary>Whether the store takes no writes at the moment.</summary>
     public Func<bool> IsStoreAway { get; init; } = () => false;
 
+    /// <summary>The wait for the store in words that name its cause; null if that is not known.</summary>
+    internal Func<string?> StoreWait { get; init; } = () => null;
+
     /// <summary>The status message of runs while the store is away; null while it answers.</summary>
-    public string? WaitingForStore => IsStoreAway() ? $"waiting for the cluster's {Store}" : null;
+    public string? WaitingForStore => IsStoreAway() ? StoreWait() ?? $"waiting for the cluster's {Store}" : null;
 }

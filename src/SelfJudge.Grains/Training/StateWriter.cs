@@ -19,7 +19,11 @@ public sealed partial class StateWriter(bool waits, TimeProvider time, ILogger<S
 
     /// <summary>Writes the state as it is when the write succeeds.</summary>
     /// <exception cref="InconsistentStateException">Another activation has written since, and takes this one's place.</exception>
-    public async Task Write<T>(IPersistentState<T> state, IGrainContext writer)
+    public Task Write<T>(IPersistentState<T> state, IGrainContext writer)
+        where T : IOwnedState => WriteWhile(() => true, state, writer);
+
+    /// <summary>The same, but it gives up once the state is no longer wanted.</summary>
+    internal async Task WriteWhile<T>(Func<bool> isWanted, IPersistentState<T> state, IGrainContext writer)
         where T : IOwnedState
     {
         state.State.Owner = $"{writer.ActivationId}";
@@ -34,7 +38,7 @@ public sealed partial class StateWriter(bool waits, TimeProvider time, ILogger<S
                     return;
                 }
             }
-            catch (OrleansException e) when (waits && !writer.Deactivated.IsCompleted)
+            catch (OrleansException e) when (waits && isWanted() && !writer.Deactivated.IsCompleted)
             {
                 if (!isSaid)
                     LogUnwritten(writer.GrainId);
@@ -48,6 +52,7 @@ public sealed partial class StateWriter(bool waits, TimeProvider time, ILogger<S
     }
 
     // A frozen store may have written the state without confirming it, and then refuses the next write.
+    // So does a store that has lost the last writes, or the whole state.
     private static async Task<bool> IsOurs<T>(IPersistentState<T> state)
         where T : IOwnedState
     {
@@ -55,7 +60,7 @@ public sealed partial class StateWriter(bool waits, TimeProvider time, ILogger<S
         await state.ReadStateAsync();
         var owner = state.State.Owner;
         state.State = wanted;
-        return owner == wanted.Owner;
+        return !state.RecordExists || owner == wanted.Owner;
     }
 
     // The storage provider has logged the reason.

@@ -1,4 +1,5 @@
 using SelfJudge.Answering.Answers;
+using SelfJudge.Hosting.Clustering;
 
 namespace SelfJudge.Hosting;
 
@@ -21,8 +22,15 @@ internal sealed class AnswerIndex(string batch, RecordStore records)
             texts.Add($"{result.Id}\n{result.Prompt[^1].Content}\n{result.Answer}");
         }
 
-        if (texts.Count == BlockSize)
-            await records.Add(_owner, block, new StoredLines { Lines = [.. texts] });
+        try
+        {
+            if (texts.Count == BlockSize)
+                await records.Add(_owner, block, new StoredLines { Lines = [.. texts] });
+        }
+        catch (StoreException)
+        {
+            // The next search makes the block again.
+        }
         return [.. texts];
     }
 
@@ -41,9 +49,5 @@ internal sealed class AnswerIndex(string batch, RecordStore records)
         return ([.. found], from);
     }
 
-    public async Task Remove(int results)
-    {
-        for (var block = 0; block <= results / BlockSize; block++)
-            await records.Remove(_owner, block);
-    }
+    public Task Remove(int results) => records.RemoveAll(_owner, results / BlockSize + 1);
 }

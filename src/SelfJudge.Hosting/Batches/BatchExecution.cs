@@ -2,15 +2,15 @@ using SelfJudge.Abstractions;
 using SelfJudge.Answering;
 using SelfJudge.Answering.Answers;
 using SelfJudge.Grains.Monitoring;
+using SelfJudge.Hosting.Clustering;
 
 namespace SelfJudge.Hosting;
 
 /// <summary>How many of a batch's first prompts have results, and how many of those are errors.</summary>
-internal sealed record BatchProgress(int Done, int Failed);
-
-/// <summary>Names the prompt at which a batch failed.</summary>
-internal sealed class PromptFailedException(int index, Exception cause)
-    : Exception($"prompt {index} failed: {cause.Message}", cause);
+internal sealed record BatchProgress(int Done, int Failed)
+{
+    public BatchProgress After(StoredLines result) => new(Done + 1, Failed + (result.HasFailed ? 1 : 0));
+}
 
 /// <summary>Turns the lines of a batch's input into results.</summary>
 internal interface IBatchWork : IDisposable
@@ -22,18 +22,21 @@ internal interface IBatchWork : IDisposable
 }
 
 /// <summary>Answers the rest of a batch, a window of prompts at a time, and waits out silos and stores that are away.</summary>
-internal sealed class BatchExecution(string id, string input, BatchPlan plan, BatchProgress before, IGrainFactory grains,
+internal sealed class BatchExecution(string id, StoredFile input, BatchPlan plan, BatchProgress before, IGrainFactory grains,
     RecordStore records, TimeProvider time) : IDisposable
 {
     public const int AtOnce = 128;
 
-    private const int AtFirst = 16, MostTallied = 1000;
+    private const int AtFirst = 16, MostTallied = 1000, MostLosses = 5;
 
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
     private readonly int _first = before.Done;
     private readonly CancellationTokenSource _stop = new();
     private readonly LastMinute _answered = new(1, time);
+    private readonly BatchRecords _stored = new(id, records);
+    private int _tallied = before.Done, _losses;
+    private volatile bool _isInDoubt;
 
     public BatchProgress Progress { get; private set; } = before;
 
@@ -54,6 +57,12 @@ internal sealed class BatchExecution(string id, string input, BatchPlan plan, Ba
     /// <summary>What it waits for, in words for its status; null if it does not wait.</summary>
     public string? Awaited { get; private set; }
 
+    /// <summary>Is told the index of the first result that the store has lost.</summary>
+    public Action<int> Lost { get; init; } = _ => { };
+
+    /// <summary>Has it check the stored results, and go on from the first that is missing.</summary>
+    public void Doubt() => _isInDoubt = true;
+
     public void Stop() => _stop.Cancel();
 
     public void Dispose() => _stop.Dispose();
@@ -65,10 +74,22 @@ internal sealed class BatchExecution(string id, string input, BatchPlan plan, Ba
         while (true)
             try
             {
-                if (time.GetUtcNow() >= PausedUntil && await AnswerRest(cancellation))
+                if (_isInDoubt)
+                    await Recount(cancellation);
+                if (Progress.Done == input.Lines && await IsWhole(cancellation))
                     return;
-                Awaited = "waiting for a model host to leave";
-                await Task.Delay(Pause, time, cancellation);
+                if (time.GetUtcNow() >= PausedUntil)
+                    await AnswerRest(cancellation);
+                else
+                {
+                    Awaited = "waiting for a model host to leave";
+                    await Task.Delay(Pause, time, cancellation);
+                }
+            }
+            catch (NotFoundException)
+            {
+                throw new UserError($"the cluster's store no longer has all of {input.Name}: submit its prompts "
+                    + $"{Progress.Done + 1} to {input.Lines} as a new batch");
             }
             catch (Exception e) when (Failures.Classify(e).IsTransient || cancellation.IsCancellationRequested)
             {
@@ -77,18 +98,39 @@ internal sealed class BatchExecution(string id, string input, BatchPlan plan, Ba
             }
     }
 
-    // False if it was paused. The prompts that had begun are finished in either case.
-    private async Task<bool> AnswerRest(CancellationToken cancellation)
+    // The seal comes first, so that no loss can fall between the count and the seal.
+    private async Task<bool> IsWhole(CancellationToken cancellation)
+    {
+        await _stored.Seal();
+        await Recount(cancellation);
+        return Progress.Done == input.Lines;
+    }
+
+    private async Task Recount(CancellationToken cancellation)
+    {
+        var found = await _stored.Count(Progress.Done, cancellation);
+        if (found.Done < Progress.Done)
+        {
+            _losses++;
+            Lost(found.Done);
+        }
+        Progress = found;
+        _isInDoubt = false;
+        if (_losses > MostLosses)
+            throw new UserError("the cluster's store keeps losing answers: with Redis, set maxmemory-policy noeviction");
+    }
+
+    // A pause or a doubt ends it early. The prompts that had begun are finished in any case.
+    private async Task AnswerRest(CancellationToken cancellation)
     {
         plan.CheckModels();
         using IBatchWork work = plan.Endpoint is null ? new PromptWork(id, plan, grains) : new RequestWork(id, plan, grains, time);
         await work.Open().WaitAsync(cancellation);
         Awaited = null;
         var window = new WorkWindow { AtFirst = AtFirst, AtOnce = AtOnce, IsOrdered = true };
-        var goesOn = true;
-        await window.Run(grains.ReadLines(input).Index().Skip(Progress.Done).TakeWhile(_ => goesOn = time.GetUtcNow() >= PausedUntil),
-            (line, stop) => Answer(work, line.Index, line.Item, stop), Count, cancellation);
-        return goesOn;
+        var rest = grains.ReadLines(input.Id).Index().Skip(Progress.Done)
+            .TakeWhile(_ => !_isInDoubt && time.GetUtcNow() >= PausedUntil);
+        await window.Run(rest, (line, stop) => Answer(work, line.Index, line.Item, stop), Count, cancellation);
     }
 
     private async Task<StoredLines> Answer(IBatchWork work, int index, string line, CancellationToken cancellation)
@@ -106,7 +148,16 @@ internal sealed class BatchExecution(string id, string input, BatchPlan plan, Ba
         }
         _answered.Add(0);
         result.Timeline = result.Timeline is { } spans ? [.. Explained(spans, index)] : null;
-        return await records.Add(id, index, result);
+        while (true)
+            try
+            {
+                return await records.Add(id, index, result);
+            }
+            catch (StoreException)
+            {
+                // The answer has been paid for, so only the write is repeated.
+                await Task.Delay(Pause, time, cancellation);
+            }
     }
 
     private IEnumerable<PromptSpan> Explained(PromptSpan[] spans, int index)
@@ -122,9 +173,11 @@ internal sealed class BatchExecution(string id, string input, BatchPlan plan, Ba
 
     private async Task Count(StoredLines result)
     {
-        if (result.Timeline is not null && Math.Max(Tally.Prompts, Tally.Judged) < MostTallied)
+        var isNew = Progress.Done >= _tallied;
+        if (isNew && result.Timeline is not null && Math.Max(Tally.Prompts, Tally.Judged) < MostTallied)
             Tally.Add(PromptResult.FromJson(result.Lines[0]));
-        Progress = new BatchProgress(Progress.Done + 1, Progress.Failed + (result.HasFailed ? 1 : 0));
+        Progress = Progress.After(result);
+        _tallied = Math.Max(_tallied, Progress.Done);
         if (plan.Endpoint is null && Progress.Done % AnswerIndex.BlockSize == 0)
             await new AnswerIndex(id, records).Block(Progress.Done / AnswerIndex.BlockSize - 1);
     }

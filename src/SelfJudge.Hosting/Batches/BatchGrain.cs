@@ -1,10 +1,14 @@
+using System.Runtime.CompilerServices;
 using System.Text.Json;
 using Microsoft.Extensions.Logging;
 using Orleans.Concurrency;
+using Orleans.Storage;
 using SelfJudge.Abstractions;
 using SelfJudge.Answering.Answers;
 using SelfJudge.Grains.Monitoring;
 using SelfJudge.Grains.Runs;
+using SelfJudge.Grains.Training;
+using SelfJudge.Hosting.Clustering;
 using SelfJudge.Runs.Folders;
 using SelfJudge.Runs.Reporting;
 
@@ -16,19 +20,23 @@ namespace SelfJudge.Hosting;
 /// </summary>
 [Reentrant, GrainType("batch")]
 internal sealed partial class BatchGrain([PersistentState("batch")] IPersistentState<BatchState> state, RecordStore records,
-    GrainActivity activity, SiloWatch silos, TimeProvider time, ILogger<BatchGrain> logger, CallersRoots? roots = null)
-    : Grain, IBatchGrain, IDisposable
+    GrainActivity activity, SiloWatch silos, TimeProvider time, ILogger<BatchGrain> logger, StateWriter writer,
+    CallersRoots? roots = null, StoreWatch? store = null) : Grain, IBatchGrain, IDisposable
 {
     private const int MessageCharacters = 1 << 20;
 
     private static readonly TimeSpan SavePeriod = TimeSpan.FromSeconds(5), LongestSearch = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan StorePatience = TimeSpan.FromSeconds(2);
 
     private BatchExecution? _execution;
     private Task _writing = Task.CompletedTask;
-    private bool _isDeactivated, _hasBegunHere;
+    private bool _isDeactivated, _hasBegunHere, _isDeleted;
 
     private string Id => this.GetPrimaryKeyString();
-    private BatchState Batch => state.State;
+
+    // The same object throughout, also while the writer reads the store's version.
+    private BatchState Batch => field ??= state.State;
+    private BatchRecords Stored => new(Id, records);
     private BatchRequest Request => Batch.Request ?? throw new NotFoundException($"there is no batch {Id}");
     private BatchPlan Plan => field ??= BatchPlan.FromJson(Request.Plan);
     private AnswerTally Tally => field ??= JsonSerializer.Deserialize<AnswerTally>(Batch.Tally ?? "{}")!;
@@ -45,25 +53,32 @@ internal sealed partial class BatchGrain([PersistentState("batch")] IPersistentS
         await Begin("began");
     }
 
-    public Task Resume() => Batch.State is RunState.Cancelled or RunState.Failed ? Begin("went on") : Task.CompletedTask;
+    public Task Resume() =>
+        !_isDeleted && Batch.State is RunState.Cancelled or RunState.Failed ? Begin("went on") : Task.CompletedTask;
 
     public async Task Cancel()
     {
         if (Batch.State != RunState.Running)
             return;
         Batch.State = RunState.Cancelling;
-        await Save();
         _execution?.Stop();
+        await Briefly(Save());
         await GoOn();
     }
 
     public async Task<BatchStatus?> GetStatus()
     {
         await GoOn();
+        // The list may have outlived the batch, if the store failed between the two.
+        if (Batch.Request is null)
+            List.Remove(Id).Ignore();
+        if (Batch is { State: RunState.Completed, HasSeal: true } && store is not { IsAway: true } && !await Stored.IsSealed())
+            await MakeGood();
+        var awaited = _execution is null ? null : store?.Awaited ?? _execution.Awaited;
         var progress = _execution?.Progress ?? new BatchProgress(Batch.Done, Batch.Failed);
         return Batch.Request is not { } request ? null : new BatchStatus(Id, request.Input, request.Description, Plan.Endpoint,
             Plan.Metadata, Batch.State, progress.Done, progress.Failed, Batch.Created, Batch.Ended, _execution?.PromptsPerSecond ?? 0,
-            _execution?.Awaited ?? Batch.Message)
+            awaited ?? Batch.Message)
         {
             Warning = Tally.Warning(),
             Summary = Tally.Prompts == 0 ? null
@@ -88,6 +103,7 @@ internal sealed partial class BatchGrain([PersistentState("batch")] IPersistentS
 
     public async Task<StoredLines[]> Results(int from, int most)
     {
+        var done = _execution?.Progress.Done ?? Batch.Done;
         var found = new List<StoredLines>();
         for (var characters = 0; found.Count < most && characters < MessageCharacters; characters += found[^1].Lines[0].Length)
         {
@@ -95,7 +111,11 @@ internal sealed partial class BatchGrain([PersistentState("batch")] IPersistentS
                 break;
             found.Add(result);
         }
-        return [.. found];
+        if (found.Count > 0 || most <= 0 || from < 0 || from >= done || _isDeleted)
+            return [.. found];
+        await MakeGood();
+        throw new StoreException($"the cluster's store has lost answers of batch {Id}, the first at index {from}: "
+            + (Batch.State == RunState.Running ? "they are being made again, so ask later" : "'resume' makes them again"));
     }
 
     public async Task Delete()
@@ -103,16 +123,26 @@ internal sealed partial class BatchGrain([PersistentState("batch")] IPersistentS
         var input = Request.Input;
         if (Batch.State is RunState.Running or RunState.Cancelling)
             throw new RefusedException($"batch {Id} is under way: cancel it first");
-        // Results beyond those that are counted may have been stored too.
-        foreach (var some in Enumerable.Range(0, Math.Min(input.Lines, Batch.Done + BatchExecution.AtOnce)).Chunk(BatchExecution.AtOnce))
-            await Task.WhenAll(some.Select(index => records.Remove(Id, index)));
-        await new AnswerIndex(Id, records).Remove(Batch.Done + BatchExecution.AtOnce);
-        // A file that was uploaded over HTTP is its owner's, and may serve other batches.
-        if (Plan.Endpoint is null)
-            await GrainFactory.GetGrain<IStoredFileGrain>(input.Id).Delete();
-        await List.Remove(Id);
-        await state.ClearStateAsync();
-        DeactivateOnIdle();
+        _isDeleted = true;
+        try
+        {
+            // If the deletion breaks off, the rest must not count as a completed batch.
+            (Batch.State, Batch.Done, Batch.Failed) = (RunState.Cancelled, 0, 0);
+            await Settled(Save());
+            await Stored.Remove(input.Lines);
+            // A file that was uploaded over HTTP is its owner's, and may serve other batches.
+            if (Plan.Endpoint is null)
+                await GrainFactory.GetGrain<IStoredFileGrain>(input.Id).Delete();
+            await state.ReadStateAsync();
+            if (state.RecordExists)
+                await state.ClearStateAsync();
+            Batch.Request = null;
+            await Settled(List.Remove(Id));
+        }
+        finally
+        {
+            DeactivateOnIdle();
+        }
     }
 
     public override Task OnDeactivateAsync(DeactivationReason reason, CancellationToken cancellationToken)
@@ -124,14 +154,43 @@ internal sealed partial class BatchGrain([PersistentState("batch")] IPersistentS
 
     public void Dispose() => _execution?.Dispose();
 
+    private static ConfiguredTaskAwaitable Settled(Task task) =>
+        task.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+
+    // A store that takes no writes must not hold up a caller. The write goes on.
+    private async Task Briefly(Task write) => await await Task.WhenAny(write, Task.Delay(StorePatience, time));
+
+    // The store lacks results that were counted.
+    private async Task MakeGood()
+    {
+        if (Batch.State == RunState.Completed)
+        {
+            (Batch.State, Batch.Ended, _hasBegunHere) = (RunState.Running, null, true);
+            SaveAndList().Ignore();
+            await GoOn();
+        }
+        else if (_execution is not null)
+            _execution.Doubt();
+        else
+            (Batch.Done, Batch.Failed) = await Stored.Count(Batch.Done, CancellationToken.None);
+    }
+
     private async Task Begin(string what)
     {
         Batch.State = RunState.Running;
         _hasBegunHere = true;
         Batch.Message = null;
         Batch.Ended = null;
-        // Listed first: only a listed batch is looked after when its silo dies.
-        await List.Set(Id, isRunning: true);
+        try
+        {
+            // Listed first: only a listed batch is looked after when its silo dies.
+            await Enlist();
+        }
+        catch
+        {
+            DeactivateOnIdle();
+            throw;
+        }
         await Save();
         Tell(EventLevel.Note, what, $"{Amounts.Count(Request.Input.Lines, "prompt")}, {Request.Description}");
         await GoOn();
@@ -142,15 +201,16 @@ internal sealed partial class BatchGrain([PersistentState("batch")] IPersistentS
         if (_execution is not null || _isDeactivated)
             return;
         if (Batch.State == RunState.Cancelling)
-            await End(RunState.Cancelled, null);
+            await Briefly(End(RunState.Cancelled, null));
         else if (Batch.State == RunState.Running)
         {
-            _execution = new BatchExecution(Id, Request.Input.Id, Plan, new BatchProgress(Batch.Done, Batch.Failed), GrainFactory, records,
+            _execution = new BatchExecution(Id, Request.Input, Plan, new BatchProgress(Batch.Done, Batch.Failed), GrainFactory, records,
                 time)
             {
                 Tally = Tally,
                 LeftLately = silos.LeftLately,
                 TakesOver = !_hasBegunHere,
+                Lost = index => LogLost(Id, index),
             };
             Execute(_execution).Ignore();
         }
@@ -162,7 +222,7 @@ internal sealed partial class BatchGrain([PersistentState("batch")] IPersistentS
         var running = Task.Run(execution.Run);
         using (this.RegisterGrainTimer(() => SaveProgress(execution),
             new GrainTimerCreationOptions(SavePeriod, SavePeriod) { KeepAlive = true, Interleave = true }))
-            await running.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+            await Settled(running);
         if (_isDeactivated)
             return;
         (Batch.Done, Batch.Failed) = execution.Progress;
@@ -181,10 +241,11 @@ internal sealed partial class BatchGrain([PersistentState("batch")] IPersistentS
 
     private Task SaveProgress(BatchExecution execution)
     {
-        if (execution.Progress.Done == Batch.Done)
+        if (execution.Progress.Done == Batch.Done || !_writing.IsCompleted)
             return Task.CompletedTask;
         (Batch.Done, Batch.Failed) = execution.Progress;
-        return Save();
+        Save().Ignore();
+        return Task.CompletedTask;
     }
 
     private async Task End(RunState reached, string? failure)
@@ -192,10 +253,40 @@ internal sealed partial class BatchGrain([PersistentState("batch")] IPersistentS
         Batch.State = reached;
         Batch.Message = failure;
         Batch.Ended = time.GetUtcNow();
-        await Save();
+        Batch.HasSeal = reached == RunState.Completed;
         Tell(failure is null ? EventLevel.Note : EventLevel.Failure, failure is null ? $"is {reached}".ToLowerInvariant() : "failed",
             failure ?? $"{Batch.Done:N0} of {Request.Input.Lines:N0} prompts are answered.");
-        await List.Set(Id, Batch.State == RunState.Running); // it may have been resumed meanwhile
+        await SaveAndList();
+    }
+
+    private async Task SaveAndList()
+    {
+        await Save();
+        while (!_isDeleted && !_isDeactivated)
+            try
+            {
+                await Enlist();
+                return;
+            }
+            catch (Exception e) when (Failures.Classify(e).IsTransient)
+            {
+                await Task.Delay(StorePatience, time);
+            }
+    }
+
+    // If the store has lost writes, the list's grain fails once, and then reads what is there.
+    private async Task Enlist()
+    {
+        try
+        {
+            await Set();
+        }
+        catch (InconsistentStateException)
+        {
+            await Set();
+        }
+
+        Task Set() => List.Set(Id, Batch.State is RunState.Running or RunState.Cancelling);
     }
 
     private void Tell(EventLevel level, string what, string detail) => activity.Tell(level, $"Batch {Request.Input.Name} {what}", detail);
@@ -208,34 +299,23 @@ internal sealed partial class BatchGrain([PersistentState("batch")] IPersistentS
 
         async Task After(Task earlier)
         {
-            await earlier.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
-            await state.WriteOrDeactivate(this);
+            await Settled(earlier);
+            try
+            {
+                await writer.WriteWhile(() => !_isDeleted, state, GrainContext);
+            }
+            catch when (!_isDeleted)
+            {
+                DeactivateOnIdle(); // so that the next call reads what is really stored
+                throw;
+            }
         }
     }
 
+    [LoggerMessage(Level = LogLevel.Warning,
+        Message = "the store has lost answers of batch {Batch}, the first at index {Index}: they are made again")]
+    private partial void LogLost(string batch, int index);
+
     [LoggerMessage(Level = LogLevel.Error, Message = "batch {Batch} failed")]
     private partial void LogFailed(Exception e, string batch);
-}
-
-[GenerateSerializer, Alias("sj.BatchState")]
-internal sealed class BatchState
-{
-    [Id(0)]
-    public BatchRequest? Request { get; set; }
-    [Id(1)]
-    public RunState State { get; set; }
-    [Id(2)]
-    public int Done { get; set; }
-    [Id(3)]
-    public int Failed { get; set; }
-    [Id(4)]
-    public DateTimeOffset Created { get; set; }
-    [Id(5)]
-    public DateTimeOffset? Ended { get; set; }
-    [Id(6)]
-    public string? Message { get; set; }
-
-    /// <summary>An <see cref="AnswerTally"/> as JSON.</summary>
-    [Id(7)]
-    public string? Tally { get; set; }
 }

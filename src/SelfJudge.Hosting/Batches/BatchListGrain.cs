@@ -36,9 +36,8 @@ internal sealed class BatchListGrain([PersistentState("batch-list")] IPersistent
 
     public Task Remove(string id)
     {
-        state.State.All.Remove(id);
         state.State.Running.Remove(id);
-        return state.WriteOrDeactivate(this);
+        return state.State.All.Remove(id) ? state.WriteOrDeactivate(this) : Task.CompletedTask;
     }
 
     public Task<string[]> All() => Task.FromResult(state.State.All.ToArray());

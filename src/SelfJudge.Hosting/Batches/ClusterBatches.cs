@@ -64,7 +64,7 @@ internal static class ClusterBatches
         {
             var results = await grains.GetGrain<IBatchGrain>(batch.Id).Results(from, Math.Min(ResultsAtOnce, batch.Done - from));
             if (results.Length == 0)
-                throw new NotFoundException($"batch {batch.Id} has been deleted");
+                throw new NotFoundException($"batch {batch.Id} has been deleted, or has lost answers: ask again");
             foreach (var result in results)
                 yield return result;
             from += results.Length;

@@ -3,6 +3,7 @@ using Orleans.Providers;
 using Orleans.Serialization;
 using Orleans.Storage;
 using SelfJudge.Abstractions;
+using SelfJudge.Hosting.Clustering;
 
 namespace SelfJudge.Hosting;
 
@@ -27,7 +28,10 @@ internal sealed class StoredLines
 /// </summary>
 internal sealed class RecordStore(IServiceProvider services)
 {
-    public const string Kind = "record";
+    public const string Kind = IBulkRemoval.Records;
+
+    // Few enough for SQLite's reserve, because a transaction needs room for all pages that it changes.
+    private const int RemovedAtOnce = 128;
 
     private readonly SqliteRecords? _table = services.GetService<SqliteRecords>();
     private readonly Serializer _serializer = services.GetRequiredService<Serializer>();
@@ -42,7 +46,7 @@ internal sealed class RecordStore(IServiceProvider services)
     /// <summary>Writes a record unless another writer was first. Returns the record that stands.</summary>
     public async Task<StoredLines> Add(string owner, int number, StoredLines record) =>
         await (_table?.Add(owner, number, _serializer.SerializeToArray(record)) ?? AddAsState(owner, number, record)) ? record
-            : await Read(owner, number) ?? throw new RefusedException($"{owner} has been deleted");
+            : await Read(owner, number) ?? throw new StoreException($"a record of {owner} has just been lost");
 
     private async Task<bool> AddAsState(string owner, int number, StoredLines record)
     {
@@ -57,9 +61,19 @@ internal sealed class RecordStore(IServiceProvider services)
         }
     }
 
-    public async Task Remove(string owner, int number)
+    /// <summary>Removes an owner's records whose numbers are below a count.</summary>
+    public async Task RemoveAll(string owner, int count)
     {
-        await (_table?.Remove(owner, number) ?? Task.CompletedTask);
+        foreach (var numbers in Enumerable.Range(0, count).Chunk(RemovedAtOnce))
+        {
+            await (_table?.Remove(owner, numbers[0], numbers[^1]) ?? Task.CompletedTask);
+            await (Storage is IBulkRemoval storage ? storage.Remove(Kind, numbers.Select(number => IdOf(owner, number)))
+                : Task.WhenAll(numbers.Select(number => RemoveState(owner, number))));
+        }
+    }
+
+    private async Task RemoveState(string owner, int number)
+    {
         if (_table is not { HasEarlier: false } && await Find(owner, number) is { State.Lines.Length: > 0 } found)
             await Storage.ClearStateAsync(Kind, IdOf(owner, number), found);
     }

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Microsoft.Data.Sqlite;
+using SelfJudge.Hosting.Clustering;
 
 namespace SelfJudge.Hosting;
 
@@ -9,15 +10,17 @@ namespace SelfJudge.Hosting;
 /// </summary>
 internal sealed class SqliteRecords : IDisposable
 {
-    private const string One = "FROM Records WHERE (Owner, Number) = ($0, $1)";
-
     private readonly string _source;
+    private readonly SqliteFile _file;
+    private readonly StoreWatch? _watch;
     private readonly ConcurrentQueue<(string Sql, object[] Values, TaskCompletionSource<bool> Changed)> _waiting = [];
     private readonly SemaphoreSlim _writer = new(1);
 
-    public SqliteRecords(string connectionString)
+    public SqliteRecords(string connectionString, SqliteFile file, StoreWatch? watch)
     {
         _source = connectionString;
+        _file = file;
+        _watch = watch;
         using var connection = Open();
         Execute(connection, "CREATE TABLE IF NOT EXISTS Records (Owner TEXT, Number INTEGER, Payload BLOB, PRIMARY KEY (Owner, Number))");
         HasEarlier = Execute(connection, "SELECT 1 FROM OrleansStorage WHERE GrainTypeString = $0 AND PayloadBinary IS NOT NULL LIMIT 1",
@@ -29,15 +32,30 @@ internal sealed class SqliteRecords : IDisposable
 
     public byte[]? Read(string owner, int number)
     {
-        using var connection = Open();
-        return (byte[]?)Execute(connection, $"SELECT Payload {One}", owner, number);
+        try
+        {
+            using var connection = Open();
+            return (byte[]?)Execute(connection, "SELECT Payload FROM Records WHERE (Owner, Number) = ($0, $1)", owner, number);
+        }
+        catch (SqliteException e)
+        {
+            throw Reported(e);
+        }
     }
 
     /// <returns>False if the record exists already.</returns>
-    public Task<bool> Add(string owner, int number, byte[] payload) =>
-        Write("INSERT OR IGNORE INTO Records VALUES ($0, $1, $2) RETURNING 1", owner, number, payload);
+    public Task<bool> Add(string owner, int number, byte[] payload)
+    {
+        _file.KeepReserve();
+        return Write("INSERT OR IGNORE INTO Records VALUES ($0, $1, $2) RETURNING 1", owner, number, payload);
+    }
 
-    public Task Remove(string owner, int number) => Write($"DELETE {One}", owner, number);
+    public Task Remove(string owner, int first, int last)
+    {
+        if (_file.IsFull || _watch?.Trouble == StoreTrouble.Full)
+            _file.FreeReserve();
+        return Write("DELETE FROM Records WHERE Owner = $0 AND Number BETWEEN $1 AND $2", owner, first, last);
+    }
 
     public void Dispose() => _writer.Dispose();
 
@@ -72,12 +90,19 @@ internal sealed class SqliteRecords : IDisposable
             foreach (var (write, result) in writes.Zip(results))
                 write.Changed.SetResult(result is not null);
         }
+        catch (SqliteException failure)
+        {
+            writes.ForEach(write => write.Changed.TrySetException(Reported(failure)));
+        }
         catch (Exception failure)
         {
             writes.ForEach(write => write.Changed.TrySetException(failure));
             throw;
         }
     }
+
+    private StoreException Reported(SqliteException failure) =>
+        StoreException.Report(SqliteFile.Name, SqliteFile.TroubleOf(failure), _watch);
 
     private SqliteConnection Open()
     {

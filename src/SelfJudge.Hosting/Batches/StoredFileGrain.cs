@@ -54,13 +54,13 @@ internal sealed class StoredFileGrain([PersistentState("stored-file")] IPersiste
     public Task<StoredFile?> Describe() => Task.FromResult(state.State.File);
 
     public async Task<string[]> Read(int page) =>
-        (await records.Read(Id, page))?.Lines ?? throw new NotFoundException($"the file {Id} has been deleted");
+        (await records.Read(Id, page))?.Lines ?? throw new NotFoundException($"the file {Id} has been deleted or lost");
 
     public async Task Delete()
     {
-        for (var page = 0; page < state.State.Pages; page++)
-            await records.Remove(Id, page);
-        if (state.State.Pages > 0)
+        await records.RemoveAll(Id, state.State.Pages);
+        await state.ReadStateAsync(); // the store may have gone back to an older version
+        if (state.RecordExists)
             await state.ClearStateAsync();
         DeactivateOnIdle();
     }

@@ -36,7 +36,7 @@ internal static class StoredFiles
     public static async IAsyncEnumerable<string> ReadLines(this IGrainFactory grains, string id)
     {
         var grain = grains.GetGrain<IStoredFileGrain>(id);
-        var file = await grain.Describe() ?? throw new NotFoundException($"the file {id} has been deleted");
+        var file = await grain.Describe() ?? throw new NotFoundException($"the file {id} has been deleted or lost");
         for (var page = 0; page < file.Pages; page++)
             foreach (var line in await grain.Read(page))
                 yield return line;

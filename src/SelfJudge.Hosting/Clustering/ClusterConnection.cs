@@ -30,7 +30,7 @@ internal sealed record ClusterConnection(IPEndPoint? Gateway, ClusterStore? Stor
         using var patience = new CancellationTokenSource(Patience, Time);
         var (cluster, credentials) = (this, Credentials);
         if (cluster.Store is { } server)
-            cluster = cluster with { Store = server with { Certificates = credentials as ClusterCertificates } };
+            cluster = cluster with { Store = server with { Certificates = credentials as ClusterCertificates, Cluster = ClusterId } };
         try
         {
             cluster = cluster with { ClusterId = await Probe(cluster, credentials, patience.Token) };
@@ -67,7 +67,7 @@ internal sealed record ClusterConnection(IPEndPoint? Gateway, ClusterStore? Stor
             // A client whose gateway freezes just after letting it in waits for that one alone.
             using (host)
                 if (!(mayStartAgain && answering.IsCancellationRequested && await HasLiveGateway(host)))
-                    throw e is AuthenticationException ? new UserError(e.Message) : NoAnswer(cluster, e);
+                    throw e is AuthenticationException or StoreException ? new UserError(e.Message) : NoAnswer(cluster, e);
             return await Start(cluster, credentials, mayStartAgain: false);
         }
     }
@@ -111,6 +111,9 @@ internal sealed record ClusterConnection(IPEndPoint? Gateway, ClusterStore? Stor
         if (cluster.Store is { } store)
         {
             await store.Try(cancellation);
+            // Any other refusal may only mean that a console's user has fewer rights than a silo's.
+            if (await store.Look() is { } trouble && (trouble == StoreTrouble.Full || trouble == StoreTrouble.ReadOnly))
+                Notes.Say($"warning: {store.Describe(trouble)}");
             return cluster.ClusterId;
         }
         var silo = await ClusterIdQuery.Ask(cluster.Gateway!, credentials, cancellation);

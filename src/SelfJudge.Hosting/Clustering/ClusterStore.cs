@@ -29,6 +29,9 @@ public abstract partial record ClusterStore(DnsEndPoint Server)
     /// <summary>The cluster's certificates, with which silos and clients use mutual TLS with the server; null if there are none.</summary>
     public ClusterCertificates? Certificates { get; init; }
 
+    /// <summary>The cluster for which it is asked, because a user's rights may end at that cluster's keys.</summary>
+    internal string Cluster { get; init; } = SelfJudgeCluster.DefaultId;
+
     /// <summary>The name of its kind, in options and addresses.</summary>
     public abstract string Kind { get; }
 
@@ -73,9 +76,27 @@ public abstract partial record ClusterStore(DnsEndPoint Server)
     protected abstract Task Ask(CancellationToken cancellation);
 
     /// <summary>Opens a connection for <see cref="StoreProbe"/>.</summary>
-    /// <returns>The connection, and what ends when the server has answered a small question over it.</returns>
+    /// <returns>The connection, and what asks over it whether the server would take a write.</returns>
     /// <exception cref="IOException">It does not answer; so says the question too.</exception>
-    internal abstract Task<(IDisposable Connection, Func<CancellationToken, Task> Ask)> Open(CancellationToken cancellation);
+    internal abstract Task<(IDisposable Connection, Func<CancellationToken, Task<StoreTrouble?>> Ask)> Open(
+        CancellationToken cancellation);
+
+    /// <summary>Makes what a silo needs and is missing. Returns the settings by which the server can lose data.</summary>
+    /// <exception cref="IOException">The user lacks a right, or the server takes no writes.</exception>
+    internal abstract Task<IReadOnlyList<string>> Prepare(CancellationToken cancellation);
+
+    /// <summary>Null if the server would take a write.</summary>
+    internal async Task<StoreTrouble?> Look()
+    {
+        using var probe = new StoreProbe(this);
+        return await ((IStoreProbe)probe).Look(Patience);
+    }
+
+    internal string Describe(StoreTrouble trouble) => $"the {Product} at {Address} {trouble.Condition}";
+
+    /// <summary>An environment variable; null if it is empty.</summary>
+    internal static string? Variable(string name) =>
+        Environment.GetEnvironmentVariable(name) is [_, ..] value ? value : null;
 
     /// <summary>Configures a silo to keep membership, grain directory and grain state in this store.</summary>
     public abstract void Configure(ISiloBuilder silo);

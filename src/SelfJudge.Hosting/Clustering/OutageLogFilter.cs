@@ -9,8 +9,11 @@ namespace SelfJudge.Hosting.Clustering;
 /// <param name="watch">Gives null until the silo is built, and where it has no store.</param>
 internal sealed class OutageLogFilter(ILoggerProvider log, Func<StoreWatch?> watch) : ILoggerProvider
 {
+    // Orleans logs the failures of a storage under that storage's name.
+    private static readonly string[] Categories = ["Orleans", "Polly", $"{typeof(RedisTables)}", $"{typeof(PostgresTables)}"];
+
     public ILogger CreateLogger(string categoryName) =>
-        categoryName.StartsWith("Orleans", StringComparison.Ordinal) || categoryName.StartsWith("Polly", StringComparison.Ordinal)
+        Categories.Any(start => categoryName.StartsWith(start, StringComparison.Ordinal))
             ? new Filtered(log.CreateLogger(categoryName), watch) : log.CreateLogger(categoryName);
 
     public void Dispose() => log.Dispose();

@@ -6,14 +6,16 @@ namespace SelfJudge.Hosting.Clustering;
 
 /// <summary>Where a cluster's grains live and what they remember, in the tables of <see cref="PostgresSchema"/>.</summary>
 internal sealed class PostgresTables(NpgsqlDataSource source, string cluster, IGrainStorageSerializer serializer)
-    : IGrainDirectory, IGrainStorage
+    : IGrainDirectory, IGrainStorage, IBulkRemoval
 {
     private const string IsTheState = "(Cluster, Grain, Name) = ($1, $2, $3)";
+
+    public StoreWatch? Watch { get; init; }
 
     public Task<GrainAddress?> Register(GrainAddress address) => Register(address, null);
 
     public Task<GrainAddress?> Register(GrainAddress address, GrainAddress? previousAddress) => Ask("""
-        INSERT INTO Activations AS known VALUES ($1, $2, $3, $4, $6) ON CONFLICT (Cluster, Grain) DO UPDATE SET
+        INSERT INTO selfjudge.Activations AS known VALUES ($1, $2, $3, $4, $6) ON CONFLICT (Cluster, Grain) DO UPDATE SET
             Silo = CASE known.Activation WHEN $5 THEN excluded.Silo ELSE known.Silo END,
             Membership = CASE known.Activation WHEN $5 THEN excluded.Membership ELSE known.Membership END,
             Activation = CASE known.Activation WHEN $5 THEN excluded.Activation ELSE known.Activation END
@@ -21,20 +23,21 @@ internal sealed class PostgresTables(NpgsqlDataSource source, string cluster, IG
         """, row => Address(address.GrainId, row), $"{address.GrainId}", address.SiloAddress!.ToParsableString(),
         address.ActivationId.ToParsableString(), previousAddress?.ActivationId.ToParsableString() ?? "", address.MembershipVersion.Value);
 
-    public Task Unregister(GrainAddress address) => Ask("DELETE FROM Activations WHERE (Cluster, Grain, Activation) = ($1, $2, $3)", None,
-        $"{address.GrainId}", address.ActivationId.ToParsableString());
+    public Task Unregister(GrainAddress address) =>
+        Ask("""DELETE FROM selfjudge.Activations WHERE (Cluster, Grain, Activation) = ($1, $2, $3)""", None,
+            $"{address.GrainId}", address.ActivationId.ToParsableString());
 
     public Task<GrainAddress?> Lookup(GrainId grainId) =>
-        Ask("SELECT Silo, Activation, Membership FROM Activations WHERE (Cluster, Grain) = ($1, $2)",
+        Ask("""SELECT Silo, Activation, Membership FROM selfjudge.Activations WHERE (Cluster, Grain) = ($1, $2)""",
             row => Address(grainId, row), $"{grainId}");
 
     public Task UnregisterSilos(List<SiloAddress> siloAddresses) =>
-        Ask("DELETE FROM Activations WHERE Cluster = $1 AND Silo = ANY ($2)", None,
+        Ask("DELETE FROM selfjudge.Activations WHERE Cluster = $1 AND Silo = ANY ($2)", None,
             [siloAddresses.Select(s => s.ToParsableString()).ToArray()]); // one value
 
     public async Task ReadStateAsync<T>(string stateName, GrainId grainId, IGrainState<T> grainState)
     {
-        var found = await Ask($"SELECT Version, Value FROM States WHERE {IsTheState}",
+        var found = await Ask($"SELECT Version, Value FROM selfjudge.States WHERE {IsTheState}",
             row => new { Version = $"{row.GetGuid(0)}", Value = row.GetFieldValue<byte[]>(1) }, $"{grainId}", stateName);
         grainState.State = found is null ? Activator.CreateInstance<T>() : serializer.Deserialize<T>(new BinaryData(found.Value));
         (grainState.ETag, grainState.RecordExists) = (found?.Version, found is not null);
@@ -44,9 +47,9 @@ internal sealed class PostgresTables(NpgsqlDataSource source, string cluster, IG
     {
         var value = serializer.Serialize(grainState.State).ToArray();
         grainState.ETag = (grainState.ETag is { } known
-            ? await Ask($"UPDATE States SET Value = $4, Version = DEFAULT WHERE {IsTheState} AND Version = $5 RETURNING Version", Version,
-                $"{grainId}", stateName, value, Guid.Parse(known))
-            : await Ask("INSERT INTO States VALUES ($1, $2, $3, $4) ON CONFLICT DO NOTHING RETURNING Version", Version,
+            ? await Ask($"UPDATE selfjudge.States SET Value = $4, Version = DEFAULT WHERE {IsTheState} AND Version = $5 RETURNING Version",
+                Version, $"{grainId}", stateName, value, Guid.Parse(known))
+            : await Ask("INSERT INTO selfjudge.States VALUES ($1, $2, $3, $4) ON CONFLICT DO NOTHING RETURNING Version", Version,
                 $"{grainId}", stateName, value)) ?? throw WrittenSince(grainId);
         grainState.RecordExists = true;
     }
@@ -54,12 +57,16 @@ internal sealed class PostgresTables(NpgsqlDataSource source, string cluster, IG
     public async Task ClearStateAsync<T>(string stateName, GrainId grainId, IGrainState<T> grainState)
     {
         if (grainState.ETag is { } known)
-            _ = await Ask($"DELETE FROM States WHERE {IsTheState} AND Version = $4 RETURNING Version", Version, $"{grainId}", stateName,
-                Guid.Parse(known)) ?? throw WrittenSince(grainId);
+            _ = await Ask($"DELETE FROM selfjudge.States WHERE {IsTheState} AND Version = $4 RETURNING Version", Version,
+                $"{grainId}", stateName, Guid.Parse(known)) ?? throw WrittenSince(grainId);
         grainState.State = Activator.CreateInstance<T>();
         grainState.ETag = null;
         grainState.RecordExists = false;
     }
+
+    public Task Remove(string stateName, IEnumerable<GrainId> grains) =>
+        Ask("DELETE FROM selfjudge.States WHERE Cluster = $1 AND Name = $2 AND Grain = ANY ($3)", None, stateName,
+            grains.Select(grain => $"{grain}").ToArray());
 
     private static GrainAddress Address(GrainId grain, NpgsqlDataReader row) => new()
     {
@@ -87,12 +94,14 @@ internal sealed class PostgresTables(NpgsqlDataSource source, string cluster, IG
             foreach (var value in (object[])[cluster, .. values])
                 command.Parameters.Add(new() { Value = value });
             await using var rows = await command.ExecuteReaderAsync();
-            return await rows.ReadAsync() ? read(rows) : null;
+            var first = await rows.ReadAsync() ? read(rows) : null;
+            // The row comes before the commit, which may still fail.
+            await rows.NextResultAsync();
+            return first;
         }
         catch (NpgsqlException e)
         {
-            // Which silos can tell each other, and by which a run knows that it can go on.
-            throw new OrleansException($"PostgreSQL did not answer: {e.Message}");
+            throw StoreException.Report(PostgresStore.Name, PostgresStore.TroubleOf(e), Watch);
         }
     }
 }

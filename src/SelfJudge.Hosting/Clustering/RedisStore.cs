@@ -1,70 +1,112 @@
 using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
+using System.Security.Authentication;
+using System.Text;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Options;
+using Orleans.Configuration;
+using Orleans.GrainDirectory;
+using Orleans.Messaging;
+using Orleans.Providers;
+using Orleans.Runtime.Hosting;
 using Orleans.Serialization;
 using Orleans.Storage;
+using SelfJudge.Abstractions;
 using StackExchange.Redis;
 
 namespace SelfJudge.Hosting.Clustering;
 
-/// <summary>A Redis server.</summary>
+/// <summary>A Redis server. Its user and password come from SELFJUDGE_REDIS_USER and SELFJUDGE_REDIS_PASSWORD.
+/// SELFJUDGE_REDIS_CA demands TLS, and names the PEM file of the server's authority.</summary>
 public sealed record RedisStore(DnsEndPoint Server) : ClusterStore(Server)
 {
-    public override string Kind => "redis";
-    public override string Product => "Redis";
+    internal const string Name = "Redis";
+    internal const string User = "SELFJUDGE_REDIS_USER", Password = "SELFJUDGE_REDIS_PASSWORD";
+    internal const string Authority = "SELFJUDGE_REDIS_CA";
 
-    // One that is away for a while is waited for.
+    public override string Kind => "redis";
+    public override string Product => Name;
+
+    private bool UsesTls => Certificates is not null || Variable(Authority) is not null;
+
+    private string ProbeKey => $"{Cluster}/probe";
+
+    // One that is away or a replica for a while is waited for.
     private ConfigurationOptions Connection => new()
     {
         EndPoints = { Server },
         AbortOnConnectFail = false,
-        Ssl = Certificates is not null,
-        SslClientAuthenticationOptions = Certificates is { } certificates ? _ => certificates.To(Server.Host) : null,
+        ReconnectRetryPolicy = new LinearRetry(1000),
+        ConfigCheckSeconds = 3,
+        // These two would need rights beyond the cluster's own keys.
+        TieBreaker = "",
+        ConfigurationChannel = "",
+        User = Variable(User),
+        Password = Variable(Password),
+        Ssl = UsesTls,
+        SslClientAuthenticationOptions = UsesTls ? _ => Tls() : null,
     };
 
     protected override async Task Ask(CancellationToken cancellation)
     {
-        // Twice five seconds: a console waits for fifteen, and is to hear what is wrong.
-        var once = Connection;
-        once.AbortOnConnectFail = true;
-        once.ConnectRetry = 2;
-        once.ConnectTimeout = 5000;
         try
         {
-            await using var redis = await ConnectionMultiplexer.ConnectAsync(once).WaitAsync(cancellation);
+            // Redis' own client hides why a certificate or a password was refused.
+            if (UsesTls || Variable(Password) is not null)
+                (await Open(cancellation)).Connection.Dispose();
+            await using var redis = await ConnectOnce().WaitAsync(cancellation);
             await redis.GetDatabase().PingAsync().WaitAsync(cancellation);
         }
-        catch (RedisException e)
+        catch (RedisException e) when (e.Message.Contains("auth", StringComparison.OrdinalIgnoreCase) && !UsesTls
+            || $"{e}".Contains("NOAUTH", StringComparison.Ordinal))
+        {
+            throw NotLetIn();
+        }
+        catch (Exception e) when (e is RedisException or AuthenticationException)
         {
             throw new IOException($"what listens at {Address} is not a Redis server, or refused the connection: {e.Message}", e);
         }
     }
 
+    internal override async Task<IReadOnlyList<string>> Prepare(CancellationToken cancellation)
+    {
+        try
+        {
+            await using var redis = await ConnectOnce().WaitAsync(cancellation);
+            await redis.GetDatabase().ScriptEvaluateAsync("redis.call('SET', KEYS[1], 1, 'XX')", [ProbeKey]);
+            return await Risks(redis.GetDatabase());
+        }
+        catch (Exception e) when (e is RedisException or RedisCommandException)
+        {
+            throw new IOException(Describe(await Look() ?? TroubleOf(e)), e);
+        }
+    }
+
     // Its client takes its time over a connection that is gone, and over a port where nobody listens.
-    internal override async Task<(IDisposable Connection, Func<CancellationToken, Task> Ask)> Open(CancellationToken cancellation)
+    internal override async Task<(IDisposable Connection, Func<CancellationToken, Task<StoreTrouble?>> Ask)> Open(
+        CancellationToken cancellation)
     {
         var socket = new TcpClient();
         try
         {
             await socket.ConnectAsync(Server.Host, Server.Port, cancellation);
             Stream connection = socket.GetStream();
-            if (Certificates is { } certificates)
-            {
-                var tls = new SslStream(connection);
-                connection = tls;
-                await tls.AuthenticateAsClientAsync(certificates.To(Server.Host), cancellation);
-            }
+            if (UsesTls)
+                connection = await Encrypt(connection, cancellation);
             var answers = new StreamReader(connection);
-            return (connection, Ping);
+            if (Variable(Password) is { } password && await Send(Login(password), cancellation) is ['-', ..])
+                throw NotLetIn();
+            // The key does not exist, so XX writes nothing. Redis refuses it like any other write.
+            return (connection, async asked =>
+                await Send($"SET {ProbeKey} 1 XX\r\n", asked) is ['-', .. var error] ? TroubleOf(error) : null);
 
-            async Task Ping(CancellationToken asked)
+            async Task<string> Send(string command, CancellationToken asked)
             {
-                await connection.WriteAsync("PING\r\n"u8.ToArray(), asked);
-                // An error is an answer too, but for the one that it gives until it has read its file.
-                if (await answers.ReadLineAsync(asked) is not ['+' or '-', ..] answer
-                    || answer.StartsWith("-LOADING", StringComparison.Ordinal))
-                    throw new IOException($"the Redis at {Address} does not serve");
+                await connection.WriteAsync(Encoding.UTF8.GetBytes(command), asked);
+                return await answers.ReadLineAsync(asked) is ['+' or '-' or '$', ..] answer ? answer
+                    : throw new IOException($"the Redis at {Address} does not serve");
             }
         }
         catch
@@ -77,12 +119,99 @@ public sealed record RedisStore(DnsEndPoint Server) : ClusterStore(Server)
     public override void Configure(ISiloBuilder silo)
     {
         silo.UseRedisClustering(o => o.ConfigurationOptions = Connection);
+        // States are stored by the ids of members and not by the names of types, which may change.
+        silo.Services.AddSingleton(s => new RedisTables(Connection, s.GetRequiredService<IOptions<ClusterOptions>>().Value,
+            new OrleansGrainStorageSerializer(s.GetRequiredService<Serializer>()), s.GetService<StoreWatch>()));
         // Orleans' own directory is spread over the silos: with one of them, entries of grains on the others would go.
-        silo.UseRedisGrainDirectoryAsDefault(o => o.ConfigurationOptions = Connection);
-        // By the ids of members and not by the names of types, which may change.
-        silo.AddRedisGrainStorageAsDefault(options => options.Configure<Serializer>((o, serializer) =>
-            (o.ConfigurationOptions, o.GrainStorageSerializer) = (Connection, new OrleansGrainStorageSerializer(serializer))));
+        silo.AddGrainDirectory(GrainDirectoryAttribute.DEFAULT_GRAIN_DIRECTORY, Tables);
+        silo.Services.AddGrainStorage(ProviderConstants.DEFAULT_STORAGE_PROVIDER_NAME, Tables);
+
+        static RedisTables Tables(IServiceProvider services, string name) => services.GetRequiredService<RedisTables>();
     }
 
-    public override void Configure(IClientBuilder client) => client.UseRedisClustering(o => o.ConfigurationOptions = Connection);
+    public override void Configure(IClientBuilder client)
+    {
+        client.UseRedisClustering(o => o.ConfigurationOptions = Connection);
+        client.Services.AddSingleton<IGatewayListProvider, MembershipGateways>();
+    }
+
+    internal static StoreTrouble TroubleOf(Exception failure) => failure switch
+    {
+        RedisServerException => TroubleOf(failure.Message),
+        RedisCommandException => StoreTrouble.ReadOnly, // the client sends no write to a replica
+        _ => StoreTrouble.Away,
+    };
+
+    // Before Redis 7, the code of an error inside a script is not its first word.
+    private static StoreTrouble TroubleOf(string error) => error.Split(' ', '-').Select(word => word switch
+    {
+        "OOM" => StoreTrouble.Full,
+        "READONLY" => StoreTrouble.ReadOnly,
+        "LOADING" or "MASTERDOWN" => StoreTrouble.Away,
+        _ => null,
+    }).OfType<StoreTrouble>().FirstOrDefault(StoreTrouble.Refusing(error));
+
+    private static async Task<IReadOnlyList<string>> Risks(IDatabase redis)
+    {
+        var risks = new List<string>();
+        try
+        {
+            var info = $"{await redis.ExecuteAsync("INFO")}".Split("\r\n");
+            if (info.Contains("aof_enabled:0"))
+                risks.Add("loses recent writes in a crash: set appendonly yes");
+            if (info.Any(line => line.StartsWith("maxmemory_policy:allkeys", StringComparison.Ordinal)))
+                risks.Add("drops prompts and answers when it is full: set maxmemory-policy noeviction");
+        }
+        catch (RedisServerException)
+        {
+            risks.Add("does not say whether it keeps its data: allow this user INFO");
+        }
+        return risks;
+    }
+
+    private static string Login(string password)
+    {
+        string[] words = Variable(User) is { } user ? ["AUTH", user, password] : ["AUTH", password];
+        var parts = words.Select(word => $"${Encoding.UTF8.GetByteCount(word)}\r\n{word}\r\n");
+        return $"*{words.Length}\r\n{string.Concat(parts)}";
+    }
+
+    private IOException NotLetIn() => new($"the Redis at {Address} refused the login: check {User} and {Password}");
+
+    // Twice five seconds: a console waits for fifteen, and is to hear what is wrong.
+    private Task<ConnectionMultiplexer> ConnectOnce()
+    {
+        var once = Connection;
+        once.AbortOnConnectFail = true;
+        once.ConnectRetry = 2;
+        once.ConnectTimeout = 5000;
+        once.AllowAdmin = true; // for INFO
+        return ConnectionMultiplexer.ConnectAsync(once);
+    }
+
+    // A Redis without TLS may leave the handshake unanswered.
+    private async Task<Stream> Encrypt(Stream connection, CancellationToken cancellation)
+    {
+        var options = Tls();
+        var tls = new SslStream(connection);
+        using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        patience.CancelAfter(TimeSpan.FromSeconds(10));
+        try
+        {
+            await tls.AuthenticateAsClientAsync(options, patience.Token);
+            return tls;
+        }
+        catch (Exception e) when (e is IOException or OperationCanceledException && !cancellation.IsCancellationRequested)
+        {
+            throw new AuthenticationException("it does not answer with TLS", e);
+        }
+    }
+
+    private SslClientAuthenticationOptions Tls()
+    {
+        var tls = Certificates?.To(Server.Host) ?? new SslClientAuthenticationOptions { TargetHost = Server.Host };
+        if (Variable(Authority) is { } authority)
+            tls.CertificateChainPolicy = ClusterCertificates.TrustIn(authority);
+        return tls;
+    }
 }

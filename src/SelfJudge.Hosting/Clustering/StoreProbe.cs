@@ -5,12 +5,18 @@ namespace SelfJudge.Hosting.Clustering;
 
 /// <summary>Checks repeatedly, over one connection, whether a cluster's store answers. An open port is not enough, because a hung server
 /// still accepts connections.</summary>
-public sealed class StoreProbe(ClusterStore store) : IDisposable
+public sealed class StoreProbe(ClusterStore store) : IDisposable, IStoreProbe
 {
-    private (IDisposable Connection, Func<CancellationToken, Task> Ask)? _open;
+    private (IDisposable Connection, Func<CancellationToken, Task<StoreTrouble?>> Ask)? _open;
+
+    string IStoreProbe.Product => store.Product;
+    string IStoreProbe.Address => store.Address;
 
     /// <summary>Whether the store answers within the given time.</summary>
-    public async Task<bool> Answers(TimeSpan patience)
+    public async Task<bool> Answers(TimeSpan patience) =>
+        await ((IStoreProbe)this).Look(patience) != StoreTrouble.Away;
+
+    async Task<StoreTrouble?> IStoreProbe.Look(TimeSpan patience)
     {
         using var end = new CancellationTokenSource();
         end.CancelAfter(patience);
@@ -20,8 +26,7 @@ public sealed class StoreProbe(ClusterStore store) : IDisposable
             try
             {
                 var open = _open ??= await store.Open(end.Token);
-                await open.Ask(end.Token);
-                return true;
+                return await open.Ask(end.Token);
             }
             catch (Exception e) when (e is IOException or SocketException or AuthenticationException or OperationCanceledException
                 or ObjectDisposedException)
@@ -29,7 +34,7 @@ public sealed class StoreProbe(ClusterStore store) : IDisposable
                 Dispose();
                 // One that was there before may have broken though the server is well.
                 if (isNew || end.IsCancellationRequested)
-                    return false;
+                    return StoreTrouble.Away;
             }
         }
     }

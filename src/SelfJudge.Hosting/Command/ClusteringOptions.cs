@@ -71,8 +71,8 @@ internal sealed class ClusteringOptions
     private static Option<string?> Server(string kind)
     {
         var option = new Option<string?>($"--{kind}") { Description = $"With --clustering {kind}, HOST:PORT of that server." };
-        option.Validators.Add(result => Options.Refuse(result, text =>
-            Options.ParseAddress(text) is null ? "write it as HOST:PORT" : null));
+        option.Validators.Add(result =>
+            AddressErrors.Refuse(result, text => Options.ParseAddress(text) is not null, "write it as HOST:PORT"));
         return option;
     }
 }

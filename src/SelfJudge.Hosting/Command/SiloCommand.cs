@@ -112,6 +112,7 @@ internal sealed class SiloCommand
         GatewayPort = parse.GetValue(_gatewayPort),
         HttpPort = parse.GetValue(_httpPort),
         IsSupervised = parse.GetValue(_supervised),
+        OwnsProcess = true,
         Graders = _graders.Resolve(parse),
         Serve = parse.GetValue(_serve) is not [_, ..] served ? null
             : new ServeOptions([.. ServingOptions.Pairs(served).Select(model => new ServedModel(model.Name, model.Path))])
@@ -153,7 +154,8 @@ internal sealed class SiloCommand
             + (WeightDtypes.WarningFor(host.Dtype, host.Device) is { } warning ? $" (warning: {warning})" : "");
 
     private static string WhyForgotten(ServerOptions options) => options.Store is { } store
-        ? $"the {store.Product} at {store.Address} no longer lists this silo, which ends: start it again, and 'resume' its runs"
+        ? $"the {store.Product} at {store.Address} no longer lists this silo, or has lost later changes of the cluster. "
+            + "The silo ends: start it again, and 'resume' its runs"
         : $"the first silo, at {options.Primary}, has ended, so this one ends too: start both again, and their jobs go on";
 
     // Neither a long computation nor an unreachable store may delay this silo's replacement.

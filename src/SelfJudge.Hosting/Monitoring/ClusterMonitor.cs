@@ -1,11 +1,12 @@
 using Orleans.Runtime.Services;
 using SelfJudge.Grains.Placement;
+using SelfJudge.Hosting.Clustering;
 
 namespace SelfJudge.Hosting;
 
 /// <summary>Asks all silos for their reports. It waits only briefly, because a view is needed most when a silo does not answer.</summary>
 internal sealed class ClusterMonitor(IServiceProvider services, IClusterMembershipService membership, IGrainFactory grains,
-    TimeProvider time) : GrainServiceClient<ISiloReporter>(services)
+    TimeProvider time, StoreWatch? store = null) : GrainServiceClient<ISiloReporter>(services)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1), SharedFor = TimeSpan.FromSeconds(0.5);
 
@@ -60,8 +61,9 @@ internal sealed class ClusterMonitor(IServiceProvider services, IClusterMembersh
         if (_listing.IsCompletedSuccessfully)
             _jobs = await _listing;
         var reports = members.Select(member => (Member: member, Report: ReportOf(member))).ToList();
-        return ClusterView.Of(time.GetUtcNow(), [.. reports.Select(silo => SiloView.Of(silo.Member, silo.Report?.Silo))],
+        var view = ClusterView.Of(time.GetUtcNow(), [.. reports.Select(silo => SiloView.Of(silo.Member, silo.Report?.Silo))],
             [.. reports.Select(silo => silo.Report).OfType<ActivityReport>()], _jobs);
+        return view with { StoreProblem = store?.Problem };
     }
 
     // A silo that has come back takes the place of its earlier selves. A model host that has not is still missed, unless it was removed.

@@ -26,9 +26,21 @@ internal sealed record ClusterView(DateTimeOffset At, string Version, DeviceTime
     private const int EventsShown = 50, RecentSeconds = 5;
     private const double LeastBusy = 0.005, MostlyIdle = 0.5;
 
+    /// <summary>What is wrong with the store; null if it takes writes.</summary>
+    [Id(0)]
+    public string? StoreProblem { get; init; }
+
+    /// <summary>A sentence for each name that several answering model hosts have.</summary>
+    public string[] NameClashes => [.. Silos.Where(silo => silo is { HasModelHost: true, Report: not null })
+        .GroupBy(silo => silo.Name, silo => silo.Address).Where(named => named.Count() > 1)
+        .Select(named => $"the silos at {string.Join(" and ", named)} share the name {named.Key}, so only the newest "
+            + "gets work: give each its own --model-host")];
+
     /// <summary>The state of the cluster in one sentence.</summary>
     public string Conclusion => Bottleneck switch
     {
+        _ when StoreProblem is not null => $"The store needs attention: {StoreProblem}.",
+        _ when NameClashes is [var clash, ..] => $"A device is unused: {clash}.",
         _ when !Silos.Any(s => s is { HasModelHost: true, Report: not null }) => "No model host answers: nothing can be sampled or judged.",
         Bottleneck.None when Prompts.Length > 0 || Jobs.Any(job => job.IsActive) => "The devices are mostly idle: jobs load or wait.",
         Bottleneck.None => "The cluster is idle: no device has work.",
@@ -70,6 +82,8 @@ internal sealed record ClusterView(DateTimeOffset At, string Version, DeviceTime
     /// <summary>What holds up one job, and the sentence that says so.</summary>
     public (Bottleneck Work, string Sentence) About(string? job)
     {
+        if (StoreProblem is not null)
+            return (Bottleneck.None, Conclusion);
         if (Array.Find(Jobs, known => known.Id == job)?.Waiting is { } waiting)
             return (Bottleneck.None, $"This job stands still: it is {waiting.Split(" at the page ")[0]}.");
         if (!IsShared(job) || Bottleneck == Bottleneck.None)

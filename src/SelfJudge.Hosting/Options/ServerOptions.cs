@@ -61,6 +61,9 @@ public sealed record ServerOptions
     /// <summary>Whether it belongs to the cluster of <c>cluster up</c>.</summary>
     internal bool IsSupervised { get; init; }
 
+    /// <summary>Whether the process is only this silo, and ends with it.</summary>
+    internal bool OwnsProcess { get; init; }
+
     /// <summary>Whether to log to the console.</summary>
     public bool LogToConsole { get; init; } = true;
 }

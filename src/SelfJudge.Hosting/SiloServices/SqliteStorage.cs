@@ -1,4 +1,5 @@
 using Microsoft.Data.Sqlite;
+using SelfJudge.Hosting.Clustering;
 
 namespace SelfJudge.Hosting;
 
@@ -35,6 +36,11 @@ public static class SqliteStorage
             RETURNING Version AS NewGrainStateVersion;
             SELECT @GrainStateVersion AS NewGrainStateVersion WHERE changes() = 0;
             """,
+        ["DeleteStorageKey"] = $"""
+            DELETE FROM OrleansStorage WHERE ({Key}) = ({KeyValues}) AND Version = @GrainStateVersion
+            RETURNING Version + 1 AS NewGrainStateVersion;
+            SELECT @GrainStateVersion AS NewGrainStateVersion WHERE changes() = 0;
+            """,
     };
 
     /// <summary>Creates the file where it is missing, and returns its connection string.</summary>
@@ -45,6 +51,10 @@ public static class SqliteStorage
         try
         {
             Directory.CreateDirectory(Path.GetDirectoryName(Path.GetFullPath(path))!);
+            // Only a silo that has started can delete a batch.
+            using var file = new SqliteFile(path);
+            if (file.IsFull)
+                file.FreeReserve();
             using var connection = new SqliteConnection(connectionString);
             connection.Open();
             Execute(connection, $"""

@@ -2,6 +2,7 @@ using Microsoft.Extensions.DependencyInjection;
 using SelfJudge.Abstractions;
 using SelfJudge.Answering.Answers;
 using SelfJudge.Answering.Models;
+using SelfJudge.Hosting.Clustering;
 using SelfJudge.Modeling.Hosting;
 using SelfJudge.Preferences.Sampling;
 using SelfJudge.Preferences.Templates;
@@ -84,8 +85,44 @@ public sealed class BatchGrainTests : IDisposable
         var written = await Task.WhenAll(Enumerable.Range(0, 50).Select(i => records.Add("b", 1, new() { Lines = [$"{i}"] })));
         Assert.All(written, record => Assert.Equal(["0"], record.Lines));
         Assert.Equal(["old"], (await records.Read("b", 0))!.Lines);
-        await Task.WhenAll(records.Remove("b", 0), records.Remove("b", 1));
+        await records.RemoveAll("b", 2);
         Assert.Null(await records.Read("b", 0) ?? await records.Read("b", 1));
+    }
+
+    [Fact]
+    public async Task A_lost_answer_is_made_again_and_lost_prompts_are_named()
+    {
+        await using var silo = await Start(hasHost: true);
+        var (grains, table) = (silo.Grains, silo.Services.GetRequiredService<SqliteRecords>());
+        await Submit(grains);
+        var expected = await Read();
+        await table.Remove(_id, 7, 7);
+        Assert.Contains("the first at index 7", (await Assert.ThrowsAsync<StoreException>(Read)).Message);
+        Assert.Equal(expected, await Read());
+
+        await table.Remove((await grains.Ended(_id)).Input.Id, 0, 0);
+        await table.Remove(_id, 12, Prompts);
+        await table.Remove($"{_id}/seal", 0, 0);
+        var failed = await grains.Ended(_id);
+        Assert.Equal(RunState.Failed, failed.State);
+        Assert.EndsWith("submit its prompts 13 to 20 as a new batch", failed.Message);
+        Assert.Equal(expected[..12], await Read());
+
+        async Task<string[]> Read() =>
+            await grains.ResultsOf(await grains.Ended(_id)).Select(result => result.Lines[0]).ToArrayAsync();
+    }
+
+    [Fact]
+    public async Task A_second_cluster_is_kept_off_the_storage()
+    {
+        await using var first = await Start(hasHost: false);
+        var lone = new ServerOptions { Storage = first.Options.Storage, ModelHost = null, LogToConsole = false };
+        foreach (var options in new[] { lone, lone with { Primary = new(lone.Listen, SystemTests.Processes.FreePort.Next()) } })
+        {
+            await using var second = SelfJudgeServer.Build(options);
+            var refusal = await Assert.ThrowsAsync<RefusedException>(() => second.StartAsync());
+            Assert.Contains($"--primary 127.0.0.1:{first.Options.SiloPort}", refusal.Message);
+        }
     }
 
     private async Task<SelfJudgeServer> Start(bool hasHost, CallersRoots? roots = null)

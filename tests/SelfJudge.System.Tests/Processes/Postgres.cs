@@ -6,9 +6,10 @@ internal sealed class Postgres : IAsyncDisposable
     // Debian has the server's programs beside each other by version, and none of them on the path.
     private const string Versions = "/usr/lib/postgresql";
 
-    private readonly ConsoleProcess _process;
+    private readonly Func<ConsoleProcess> _start;
+    private ConsoleProcess _process = null!;
 
-    private Postgres(int port, ConsoleProcess process) => (Address, _process) = ($"127.0.0.1:{port}", process);
+    private Postgres(int port, Func<ConsoleProcess> start) => (Address, _start) = ($"127.0.0.1:{port}", start);
 
     public string Address { get; }
 
@@ -38,9 +39,8 @@ internal sealed class Postgres : IAsyncDisposable
             "--auth", "scram-sha-256", "--no-sync"]);
         var port = FreePort.Next();
         string[] serve = [.. user, $"{programs}/postgres", "-D", data, "-h", "127.0.0.1", "-p", $"{port}", "-k", ""];
-        var postgres = new Postgres(port, ConsoleProcess.Start(serve[0], folder.Path, serve[1..]));
-        await postgres._process.Until(() => postgres._process.Errors.Contains("ready to accept connections", StringComparison.Ordinal),
-            "PostgreSQL serves");
+        var postgres = new Postgres(port, () => ConsoleProcess.Start(serve[0], folder.Path, serve[1..]));
+        await postgres.StartAgain();
         return postgres;
 
         async Task Run(params string[] command)
@@ -50,11 +50,31 @@ internal sealed class Postgres : IAsyncDisposable
         }
     }
 
-    /// <summary>Ends it in order: killed, its processes would write to the folder for a moment longer.</summary>
-    public async ValueTask DisposeAsync()
+    public Task StartAgain()
     {
+        _process = _start();
+        return _process.Until(() => _process.Errors.Contains("ready to accept connections", StringComparison.Ordinal),
+            "PostgreSQL serves");
+    }
+
+    /// <summary>Has the administrator execute statements with psql, and returns their rows.</summary>
+    public async Task<string> Send(params string[] statements)
+    {
+        var ended = await ConsoleProcess.Run("psql", "/",
+            ["-XAtq", "--set=ON_ERROR_STOP=1", .. statements.Select(sql => $"--command={sql}"), $"postgres://{Address}"]);
+        Assert.True(ended.ExitCode == 0, ended.ToString());
+        return ended.Output.TrimEnd();
+    }
+
+    /// <summary>Ends it in order: killed, its processes would write to the folder for a moment longer.</summary>
+    public async Task Stop()
+    {
+        if (_process.HasEnded)
+            return;
         _process.Interrupt();
         await _process.End();
         await _process.DisposeAsync();
     }
+
+    public async ValueTask DisposeAsync() => await Stop();
 }

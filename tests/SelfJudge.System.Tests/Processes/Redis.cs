@@ -43,6 +43,10 @@ internal sealed class Redis : IAsyncDisposable
     /// <summary>Starts it anew, where it was killed, with what it had written to its file.</summary>
     public async Task StartAgain() => Process = await _start();
 
+    /// <summary>Sends a command with redis-cli, and returns its answer.</summary>
+    public async Task<string> Send(params string[] command) =>
+        (await ConsoleProcess.Run("redis-cli", "/", ["-u", $"redis://{Address}", .. command])).Output.TrimEnd();
+
     public static void SkipWithout()
     {
         if (!(Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator).Any(p => File.Exists(Path.Combine(p, Program))))

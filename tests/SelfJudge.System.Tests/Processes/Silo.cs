@@ -34,7 +34,8 @@ internal sealed partial class Silo : IAsyncDisposable
             Programs.DotNet, "exec", Programs.Silo, .. arguments]));
     }
 
-    private static async Task<Silo> Announced(ConsoleProcess process)
+    /// <summary>Waits until a silo's process serves.</summary>
+    public static async Task<Silo> Announced(ConsoleProcess process)
     {
         try
         {
@@ -52,6 +53,8 @@ internal sealed partial class Silo : IAsyncDisposable
 
     public async Task<JsonNode> Health() =>
         JsonNode.Parse(await Http.GetStringAsync(new Uri(Pages + "/health")))!;
+
+    public Task<string> Get(string path) => Http.GetStringAsync(new Uri(Pages + path));
 
     public Task<string> Metrics() => Http.GetStringAsync(new Uri(Pages + "/metrics"));
 

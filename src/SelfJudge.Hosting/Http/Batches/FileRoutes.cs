@@ -152,8 +152,8 @@ internal sealed class FileRoutes(ApiRoutes routes)
         var id = (await Find(Grains, http, IdOf(http))).Id;
         if ((await Grains.RunningBatches()).FirstOrDefault(running => running.Input.Id == id) is { } reader)
             throw new ApiException(StatusCodes.Status409Conflict, $"batch {reader.Id} is reading this file: cancel it first");
-        await Grains.GetGrain<IBatchListGrain>(0).Remove(id);
         await Grains.GetGrain<IStoredFileGrain>(id).Delete();
+        await Grains.GetGrain<IBatchListGrain>(0).Remove(id);
         return new DeletedFile(id, "file", true);
     }
 

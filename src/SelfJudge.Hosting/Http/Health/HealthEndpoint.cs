@@ -28,7 +28,7 @@ internal static class HealthEndpoint
         {
             status = word,
             model_host = status is null ? null : app.Services.GetRequiredService<IModelHost>().Name,
-            store = app.Services.GetService<StoreWatch>() is { } watch ? watch.IsAway ? "away" : "answers" : null,
+            store = app.Services.GetService<StoreWatch>() is { } watch ? watch.Trouble?.State ?? "answers" : null,
             waiting_runs = app.Services.GetService<RunWatch>()?.Waiting,
             queue_length = status?.QueueLength,
             busy_seconds = busy,

@@ -16,6 +16,9 @@ internal sealed class RunCatalog(Func<IEnumerable<RunFolder>> folders)
     /// <summary>Gives the model hosts on which a run's model is tried; null takes the cluster's.</summary>
     public Func<Task<IGrainFactory>>? OpenHosts { get; set; }
 
+    /// <summary>A silo's own view of its cluster. Unlike a grain, it answers while the store is away.</summary>
+    public ClusterMonitor? Monitor { get; init; }
+
     /// <summary>The address of Orleans' own dashboard; null where it is not known.</summary>
     public string? Dashboard { get; set; }
 
@@ -58,7 +61,8 @@ internal sealed class RunCatalog(Func<IEnumerable<RunFolder>> folders)
         (Grains is { } grains ? await grains.FindBatch(id) : null) ?? throw new NotFoundException($"there is no batch {id}");
 
     /// <summary>Null where there is no cluster.</summary>
-    public async Task<ClusterView?> Look() => Grains is { } grains ? await grains.GetGrain<IClusterViewGrain>(0).Look() : null;
+    public async Task<ClusterView?> Look() => Monitor is not null ? await Monitor.Look()
+        : Grains is { } grains ? await grains.GetGrain<IClusterViewGrain>(0).Look() : null;
 
     public async Task<GrainList> FindGrains(GrainQuery query) =>
         Grains is { } grains ? await grains.GetGrain<IClusterViewGrain>(0).Find(query) : new GrainList([], 0, []);

@@ -6,11 +6,13 @@ using Microsoft.AspNetCore.Http;
 using SelfJudge.Abstractions;
 using SelfJudge.Answering;
 using SelfJudge.Answering.Replies;
+using SelfJudge.Hosting.Clustering;
 using SelfJudge.Modeling.Hosting;
 using SelfJudge.Preferences.Data;
 using SelfJudge.Preferences.Judging;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Runs.Judging;
+using StackExchange.Redis;
 
 namespace SelfJudge.Hosting;
 
@@ -47,8 +49,8 @@ internal static class Failures
         NotFoundException => new(FailureKind.NotFound),
         ForbiddenException => new(FailureKind.Forbidden),
         RegexMatchTimeoutException => new(FailureKind.Bug),
-        OrleansException or TimeoutException or DbException or NoModelHostException or UnknownModelException
-            or HostBusyException => new(FailureKind.Unavailable, IsTransient: true),
+        OrleansException or TimeoutException or DbException or RedisException or NoModelHostException
+            or UnknownModelException or HostBusyException => new(FailureKind.Unavailable, IsTransient: true),
         // Their own clients have already tried again wherever that can help.
         ChatEndpointException or GraderException or ReplyChangedException or HostMemoryException
             or DeviceFailedException => new(FailureKind.Unavailable),
@@ -64,6 +66,8 @@ internal static class Failures
     {
         if (Classify(failure).Kind == FailureKind.Bug)
             return null;
+        if (failure.GetBaseException() is StoreException store)
+            return store.Message;
         var message = failure.Message.Replace(" See InnerException", "", StringComparison.Ordinal);
         return failure is OrleansException or TimeoutException ? $"the cluster no longer answers: {message}" : message;
     }
