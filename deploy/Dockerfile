@@ -14,6 +14,8 @@ RUN dotnet publish silo -c Release -p:TorchBackend=$TORCH_BACKEND -o /programs/s
 # Nothing is written but below /tmp and what is mounted, so that the root can be read-only.
 FROM mcr.microsoft.com/dotnet/aspnet:10.0 AS program
 ENV XDG_DATA_HOME=/tmp
+# The base has no Kerberos library, and Npgsql's search for it would print an error.
+ENV PGGSSENCMODE=disable
 USER $APP_UID
 
 FROM program AS silo

@@ -14,6 +14,32 @@ tests:
           - exp_labels: {job: selfjudge, instance: a}
             exp_annotations: {summary: "The silo a does not answer."}
 
+  # The pod b goes. The store of a is away, that of c is at its limit, and that of d refuses only once.
+  - interval: 1m
+    input_series:
+      - {series: 'up{job="selfjudge", instance="a"}', values: "1x50"}
+      - {series: 'up{job="selfjudge", instance="b"}', values: "1x35 stale"}
+      - {series: 'silo_store_away{instance="a"}', values: "0 1x5"}
+      - {series: 'silo_store_refusing{instance="c"}', values: "1 0 1 0 1 0"}
+      - {series: 'silo_store_refusing{instance="d"}', values: "0 0 1 0 0 0"}
+    alert_rule_test:
+      - {eval_time: 35m, alertname: SilosMissing}
+      - eval_time: 45m
+        alertname: SilosMissing
+        exp_alerts:
+          - exp_labels: {job: selfjudge}
+            exp_annotations: {summary: "There are fewer silos than half an hour ago, or none."}
+      - eval_time: 4m
+        alertname: StoreAway
+        exp_alerts:
+          - exp_labels: {instance: a}
+            exp_annotations: {summary: "The store of a does not answer."}
+      - eval_time: 4m
+        alertname: StoreRefuses
+        exp_alerts:
+          - exp_labels: {instance: c}
+            exp_annotations: {summary: "The store of c refuses writes; /health says why."}
+
   # a hangs in a batch with nothing behind it; b loads a model while requests wait.
   - interval: 1m
     input_series:

@@ -7,6 +7,23 @@ groups:
         for: 1m
         annotations:
           summary: "The silo {{ $labels.instance }} does not answer."
+      # A discovered pod that is gone has no series at all. Scaling down also raises this for a while.
+      - alert: SilosMissing
+        expr: count by (job) (up{job="selfjudge"}) < count by (job) (up offset 30m) or absent(up{job="selfjudge"})
+        for: 5m
+        annotations:
+          summary: "There are fewer silos than half an hour ago, or none."
+      - alert: StoreAway
+        expr: silo_store_away == 1
+        for: 1m
+        annotations:
+          summary: "The store of {{ $labels.instance }} does not answer."
+      # A store at its limit takes a write now and then.
+      - alert: StoreRefuses
+        expr: max_over_time(silo_store_refusing[2m]) == 1
+        for: 3m
+        annotations:
+          summary: "The store of {{ $labels.instance }} refuses writes; /health says why."
       - alert: DeviceStands
         expr: model_host_hung == 1
         for: 1m

@@ -8,7 +8,13 @@ spec:
     spec:
       automountServiceAccountToken: false
       terminationGracePeriodSeconds: 60
-      securityContext: {runAsNonRoot: true, runAsUser: 1654, runAsGroup: 1654, fsGroup: 1654, seccompProfile: {type: RuntimeDefault}}
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 1654
+        runAsGroup: 1654
+        fsGroup: 1654
+        fsGroupChangePolicy: OnRootMismatch # or every start would walk all files of the runs
+        seccompProfile: {type: RuntimeDefault}
       # Many storage classes ignore fsGroup on shared volumes, and this namespace allows no root that could change their owner.
       initContainers:
         - name: runs-are-writable
@@ -30,10 +36,15 @@ spec:
             - {name: silo, containerPort: 11111}
             - {name: gateway, containerPort: 30000}
             - {name: http, containerPort: 8080}
-          startupProbe: {httpGet: &health {path: /health, port: http, scheme: HTTPS}, periodSeconds: 2, failureThreshold: 60}
-          readinessProbe: {httpGet: *health, periodSeconds: 5}
+          # A host whose cores are all busy may need more than the default second.
+          startupProbe:
+            httpGet: &health {path: /health, port: http, scheme: HTTPS}
+            periodSeconds: 2
+            timeoutSeconds: 5
+            failureThreshold: 60
+          readinessProbe: {httpGet: *health, periodSeconds: 5, timeoutSeconds: 5}
           # A silo whose device hangs is unhealthy, and only a restart helps.
-          livenessProbe: {httpGet: *health, periodSeconds: 10, failureThreshold: 3}
+          livenessProbe: {httpGet: *health, periodSeconds: 10, timeoutSeconds: 10, failureThreshold: 3}
           securityContext: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}
           volumeMounts:
             - {name: config, mountPath: /config, readOnly: true}

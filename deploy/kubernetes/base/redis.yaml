@@ -34,12 +34,14 @@ spec:
             - --tls-ca-cert-file /certificates/ca.pem
             - --protected-mode no
             - --appendonly yes
+            # Half of the limit below, because rewriting its file can double its memory. When it is full, batches wait.
+            - --maxmemory 1gb
             - --dir /data
           ports: [{name: redis, containerPort: 6379}]
           readinessProbe: {tcpSocket: {port: redis}}
           resources:
             requests: {cpu: 100m, memory: 256Mi}
-            limits: {memory: 1Gi}
+            limits: {memory: 2Gi}
           securityContext: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}
           volumeMounts:
             - {name: data, mountPath: /data}
