@@ -31,7 +31,8 @@ internal static class ContinuationChecks
             "a continued run keeps the shape of its weights: leave this key as it is");
         if (recipe.Batch is not { } batch)
             yield break;
-        yield return (own is { Method: StageMethod.SelfJudge, Teacher: null } && recipe.Evaluation is null, "batch",
+        var hasWinners = own is { Spec.Feedback: SampleFeedback.Bracket, Teacher: null };
+        yield return (hasWinners && recipe.Evaluation is null, "batch",
             "needs a self-judge stage without a teacher, and no evaluation");
         yield return (own.Prompts > 0 && own.Steps == 1 + (batch.Prompts - 1) / own.Prompts, "stages[0].steps",
             "must make one pass over the batch");

@@ -118,11 +118,11 @@ internal sealed class Continuation(RunFolder run)
     {
         if (!Last.Spec.IsRollout)
             return Usual with { From = Policy, Adapter = Earlier.AdapterOf(Last) is null ? Usual.Adapter : null };
-        var stage = Last.Method == StageMethod.SelfJudge || Last.Method == StageMethod.Grpo && !needsWinner ? Last
+        var stage = Last.Method == Usual.Method || Last.Spec.Loss == MethodLoss.Grpo && !needsWinner ? Last
             : Last with
             {
                 Name = Earlier.AllStages.Any(other => other.Name == Usual.Name) ? Last.Name : Usual.Name,
-                Method = StageMethod.SelfJudge,
+                Method = Usual.Method,
                 Judge = Last.Reward ?? Last.Judge,
                 Reward = null,
                 Samples = Math.Max(2, Last.Samples),

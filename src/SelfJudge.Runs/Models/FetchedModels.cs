@@ -1,3 +1,5 @@
+using SelfJudge.Modeling.Tokenizers;
+
 namespace SelfJudge.Runs.Models;
 
 /// <summary>
@@ -105,7 +107,9 @@ public sealed class FetchedModels(string temporary, TimeProvider time) : IDispos
             foreach (var name in files.Hashes.Keys)
             {
                 // The name comes from another silo, so do not trust it as a path.
-                await using var file = new FileStream(Path.Combine(copy, Path.GetFileName(name)), FileMode.Create, FileAccess.Write);
+                var path = Path.Combine(copy, name == TokenizerSettings.ToolTemplateFile ? name : Path.GetFileName(name));
+                Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+                await using var file = new FileStream(path, FileMode.Create, FileAccess.Write);
                 while (await fetch(name, file.Length) is { Length: > 0 } part)
                     await file.WriteAsync(part);
             }

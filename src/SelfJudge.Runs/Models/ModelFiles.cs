@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 using SelfJudge.Modeling.Checkpoints;
+using SelfJudge.Modeling.Tokenizers;
 
 namespace SelfJudge.Runs.Models;
 
@@ -56,7 +57,8 @@ public sealed record ModelFiles(IReadOnlyDictionary<string, string> Hashes, long
 
     private static List<string> NamesIn(string folder) => [.. Directory.GetFiles(folder).Where(f => Kinds.Contains(Path.GetExtension(f)))
         .Append(ModelFolder.GgufIn(folder)).Select(Path.GetFileName).OfType<string>()
-        .Where(name => !name.StartsWith("consolidated.", StringComparison.Ordinal))];
+        .Where(name => !name.StartsWith("consolidated.", StringComparison.Ordinal)),
+        .. new[] { TokenizerSettings.ToolTemplateFile }.Where(name => File.Exists(Path.Combine(folder, name)))];
 
     private static (string Hash, long Length) Read(string file)
     {

@@ -35,6 +35,7 @@ public sealed class RecipeValuesTests
             "model.init.hidden_size", "model.init.intermediate_size",
         "model.init.layers", "model.init.heads", "model.init.key_value_heads", "model.init.max_positions", "model.init.initializer_range",
             "keep_checkpoints", "checkpoint_minutes", "revision", "seed", "rollout.shards",
+        "answer_tokens", "batch.prompts", "batch.max_new_tokens",
         "judge.probe.likelihood", "judge.probe.pairs", "judge.probe.relevance", "stages.S.kl",
         "judge.held_out_pairs", "judge.gate_pairs", "judge.gate_swap_consistency", "sampling.temperature", "sampling.top_p",
             "sampling.top_k", "sampling.max_new_tokens", "evaluation.prompts", "evaluation.rejection_samples",
@@ -76,6 +77,8 @@ public sealed class RecipeValuesTests
             RecipeHelp.All.Where(h => h.Allowed.Contains("number", StringComparison.Ordinal) && h.Key != "judge.graders[].check")
                 .Select(h => h.Key.Replace("stages[]", "stages.S", StringComparison.Ordinal))
                 .Except(["data.sources[].weight", "judge.endpoints[].requests", "judge.graders[].weight", "judge.graders[].timeout"])
+                .Except(["judge.endpoints[].timeout", "judge.graders[].requests"])
+                .Select(key => key.Replace("continues.stages.S", "stages.S", StringComparison.Ordinal)).Distinct()
                 .Order(StringComparer.Ordinal),
             Numbers().Select(n => (string)n.Data).Order(StringComparer.Ordinal));
 

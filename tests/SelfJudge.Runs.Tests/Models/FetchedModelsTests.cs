@@ -30,6 +30,13 @@ public sealed class FetchedModelsTests : IDisposable
     }
 
     [Fact]
+    public async Task The_template_for_tools_is_fetched_too()
+    {
+        Write("theirs/additional_chat_templates", ("tool_use.jinja", "tools"));
+        Assert.Equal("tools", File.ReadAllText(Path.Combine(await Find(), "additional_chat_templates/tool_use.jinja")));
+    }
+
+    [Fact]
     public async Task The_same_model_at_its_place_is_taken_as_it_is()
     {
         Write("ours", ("config.json", "{}"), ("model.safetensors", "weights of a model"), ("tokenizer.model", ""),
