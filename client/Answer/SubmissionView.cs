@@ -48,7 +48,7 @@ internal sealed class SubmissionView(Submission submission, string? file, string
             Say(line);
         Warn();
         if (submission.IsGraded && _tally.Scored == 0 && _tally.Prompts == answers)
-            throw new UserError("the grader scored no answer, so none was chosen by it: try it with 'data inspect --grader'");
+            throw new UserError(AnswerTally.NothingScored);
         return RunExecutor.Succeeded;
     }
 

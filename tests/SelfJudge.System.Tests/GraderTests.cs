@@ -128,6 +128,21 @@ public sealed class GraderTests : IDisposable
         Assert.False(File.Exists(_folder["started"]));
     }
 
+    [Fact(Explicit = true)]
+    public async Task A_batch_fails_if_its_grader_scores_no_answer()
+    {
+        _folder.Write("cats.py", "def score(prompts, completions):", "    return [1 if 'cat' in p else None for p in prompts]");
+        await using var silo = await Silo.Start(_folder, "--grader", "cats=cats.py:score");
+        foreach (var (last, exitCode) in new[] { ("cat", 0), ("cow", 1) })
+        {
+            await Succeed(["submit", _folder.Write($"{last}.txt", "dog", last), "--model", TestData.Path("llama"),
+                "--template=plain", "--samples=2", "--max-new-tokens=4", "--grader=cats", "--detach", "--cluster", silo.Gateway]);
+            var ended = await _folder.Client("results", $"{last}.txt", "--wait", "--out", "-", "--cluster", silo.Gateway);
+            Assert.Equal(exitCode, ended.ExitCode);
+            Assert.Equal(exitCode == 1, ended.Errors.Contains("scored no answer", StringComparison.Ordinal));
+        }
+    }
+
     private string[] Train(string run, params string[] more) =>
         ["train", "graded", "--model", TestData.Path("llama"), "--data", Prompts(400), "--out", run,
             .. SmallRun.Set("sampling={max_new_tokens: 4, temperature: 5}", "stages.0.prompts=4", "stages.0.stop_on_drift=false"),

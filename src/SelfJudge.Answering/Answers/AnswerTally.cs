@@ -8,6 +8,9 @@ namespace SelfJudge.Answering.Answers;
 /// <summary>Sums over the results of a batch, and what they say of its judge.</summary>
 internal sealed class AnswerTally
 {
+    public const string NothingScored =
+        "the grader scored no answer, so none was chosen by it: try it with 'data inspect --grader'";
+
     // Fewer matches say little, and most sizes of bracket pass this number before the thirtieth match.
     private const int EnoughMatches = 20;
     private const double LeastMass = 0.5, FairConsistency = 0.65;

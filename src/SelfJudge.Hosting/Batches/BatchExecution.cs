@@ -77,7 +77,10 @@ internal sealed class BatchExecution(string id, StoredFile input, BatchPlan plan
                 if (_isInDoubt)
                     await Recount(cancellation);
                 if (Progress.Done == input.Lines && await IsWhole(cancellation))
+                {
+                    await CheckScored(cancellation);
                     return;
+                }
                 if (time.GetUtcNow() >= PausedUntil)
                     await AnswerRest(cancellation);
                 else
@@ -104,6 +107,19 @@ internal sealed class BatchExecution(string id, StoredFile input, BatchPlan plan
         await _stored.Seal();
         await Recount(cancellation);
         return Progress.Done == input.Lines;
+    }
+
+    // The tally covers only the first results, and a grader may apply only to later ones.
+    private async Task CheckScored(CancellationToken cancellation)
+    {
+        if (plan is not { Endpoint: null, Models: [{ Model.Graders: not null, Samples: > 1 }] })
+            return;
+        var all = new AnswerTally();
+        for (var index = 0; index < input.Lines && all.Scored == 0; index++)
+            if (await records.Read(id, index).WaitAsync(cancellation) is { } result)
+                all.Add(PromptResult.FromJson(result.Lines[0]));
+        if (all is { Prompts: > 0, Scored: 0 })
+            throw new UserError(AnswerTally.NothingScored);
     }
 
     private async Task Recount(CancellationToken cancellation)
