@@ -46,6 +46,9 @@ internal sealed class GraderTrial
         report.Check(prompts.Count == 0 ? 0 : 1);
         GraderSet.CheckRows(graders, prompts);
         var chosen = CounterRandom.Permutation(prompts.Count, seed).Take(parse.GetValue(_rows)).Order().Select(i => prompts[i]).ToList();
+        // A model that cannot be used is reported, even if no grader needs its answers.
+        if (graders.Count == 0 && parse.GetResult("--model") is { Tokens.Count: > 0 })
+            model().CheckRoles(chosen);
         var tried = graders.Count == 0 ? []
             : await Try(parse, graders, model().Thinking(ThinkingOption.Of(parse)), chosen, seed, cancellation);
         if (asJson)

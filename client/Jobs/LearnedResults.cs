@@ -88,7 +88,7 @@ internal sealed class LearnedResults(LearningBatch batch)
                 said = DateTime.UtcNow;
                 var left = status.SecondsLeft is { } seconds ? $"{Duration.Text(seconds)} left" : "";
                 await Console.Error.WriteLineAsync(
-                    $"{batch.Answered}/{batch.Recipe.Batch!.Prompts} prompts  {status.Message ?? left}");
+                    $"{batch.Answered}/{batch.Recipe.Batch!.Prompts} prompts  {status.Waiting ?? left}");
             }
         }
         catch (Exception e) when (e is UserError or OrleansException or TimeoutException)

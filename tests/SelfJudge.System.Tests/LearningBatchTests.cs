@@ -29,6 +29,7 @@ public sealed class LearningBatchTests : IAsyncDisposable
         var said = await Succeed("submit", "monday.csv", "--model", "run", "--learn", "monday", "--out", "all.jsonl");
         Assert.Contains("its probe, with 18 labelled pairs", said);
         Assert.Equal(before, Hashes("run"));
+        Assert.Empty(SmallRun.Result(_folder["monday"])["judge_checks"]!.AsArray());
         Assert.Equal(before["probe.json"], Hashes("monday")["adapter/probe.json"]);
 
         var rows = Rows("all.jsonl");

@@ -7,6 +7,7 @@ using SelfJudge.Preferences.Settings;
 using SelfJudge.Preferences.Tournaments;
 using SelfJudge.Runs.Folders;
 using SelfJudge.Runs.Judging;
+using SelfJudge.Runs.Reporting;
 
 namespace SelfJudge.Runs.Continuing;
 
@@ -101,8 +102,11 @@ internal sealed class Continuation(RunFolder run)
             + $"{next.Batch?.MaxNewTokens ?? sampling.MaxNewTokens} tokens, template {next.Model.DialogueTemplate}";
         if (stage.Method != Last.Method)
             yield return $"  method: {stage.Spec.Name} after {Last.Spec.Name}, at the rate {stage.LearningRate}";
-        if (File.Exists(run.Result) && RunResult.Load(run.Result).Handover is { } chosen && chosen.Model != Last.Name)
+        var result = File.Exists(run.Result) ? RunResult.Load(run.Result) : null;
+        if (result?.Handover is { } chosen && chosen.Model != Last.Name)
             yield return $"warning: {run.Name} did not keep the model of {Last.Name}. {chosen.Conclusion}";
+        else if (result is not null && Headline.Of(result) is { IsJudgeDoubtful: true, Judge: var doubt })
+            yield return $"warning: in {run.Name}: {doubt}";
     }
 
     private string JudgeOf(Recipe next) => next.JudgeOf(next.Stages[0]) switch

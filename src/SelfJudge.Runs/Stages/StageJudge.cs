@@ -91,11 +91,11 @@ internal sealed class StageJudge(StageContext context, ChatJudges judges, PhaseM
         if (!IsProbe)
             return progress with { JudgeCheck = await gate.Measure(Model, IsRewardModel) };
         var hasRival = Recipe.IsTaught(Stage) && Stage is { Teacher: null, Judge: null, Reward: null };
-        // The earlier run has decided between the two.
-        if (hasRival && Recipe.Continues is { Policy: var policy } && gate.Pairs.Count == 0)
+        // The earlier run has checked this judge, with held-out pairs that this one lacks.
+        if (Recipe.Continues is { Policy: var policy } && gate.Pairs.Count == 0)
         {
             var inherited = ProbeFile.Find(context.Folder.OutputOf(Recipe, Recipe.StageNamed(policy)));
-            return progress with { IsJudgedByReference = inherited is null };
+            return progress with { IsJudgedByReference = hasRival && inherited is null };
         }
         var unseen = IsInherited ? ProbePairs.Unknown(context.Folder, gate.Pairs) : gate.Pairs;
         gate = new JudgeGate(context, judges, phase) { Pairs = _learner!.Measurable(unseen) };
