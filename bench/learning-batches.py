@@ -39,7 +39,7 @@ def learn(model: str, run: str, prompts: list[str]) -> str:
 def win_rate(run: str) -> float:
     said = selfjudge("compare", run, f"{RUN}/stages/SFT", "--prompts", "world", "--judge", "oracle",
                      "--max-new-tokens", 40, "--out", f"{run}.jsonl", "--json")
-    return 100 * json.loads(said)["result"]["win_rate"]
+    return 100 * json.loads(said)["summary"]["result"]["win_rate"]
 
 
 def chain() -> None:
