@@ -6,6 +6,8 @@ without_times() {
     sed -E 's/"(step_time|[a-z_]*seconds|tokens|tokens_per_second|rollout\/tokens_per_second|idle_ratio\/[a-z]+|host\/[a-z_]+|run_id|output|seal)": ?("[^"]*"|[-0-9.eE+]+|null),?//g; s/run [^ ·]* · seed/seed/; s/· [0-9]+ s ·/·/' "$1"
 }
 
+without_timelines() { sed -E 's/"timeline":\[[^]]*\]//' "$1"; }
+
 # without_state CHECKPOINT: names, shapes and places of its tensors, and their bytes. Its state has times and the writer's epoch,
 # and its last eight bytes are a checksum over that too.
 without_state() {
@@ -22,6 +24,7 @@ compare() {
         [ -f "$2/$file" ] || continue
         case $file in
             metrics.jsonl | result.json | stages.json) cmp -s <(without_times "$1/$file") <(without_times "$2/$file") || echo "different: $file" ;;
+            tournaments.jsonl) cmp -s <(without_timelines "$1/$file") <(without_timelines "$2/$file") || echo "different: $file" ;;
             hosts.jsonl) cmp -s <(sort -u "$1/$file") <(sort -u "$2/$file") || echo "different: $file" ;;
             checkpoints/*.safetensors) cmp -s <(without_state "$1/$file") <(without_state "$2/$file") || echo "different: $file" ;;
             recipe.yaml | *.jsonl | *.parquet | *.safetensors | */config.json | */tokenizer*.json) cmp -s "$1/$file" "$2/$file" || echo "different: $file" ;;
