@@ -68,7 +68,7 @@ internal sealed class ContinuedRecipe(Continuation earlier, bool hasPairs, bool 
         string[] ofData = files.Count > 0 ? [.. RunRecipe.Named(null, files, []), $"data.world={before.Data.World}".ToLower()]
             : recipe.ProbeReader is null ? [] : ["judge.probe.pairs=0"];
         recipe = RecipeFile.With(recipe, $"continuing {earlier.Run.Name}", [.. ofData, .. settings]);
-        earlier.CheckDistance(recipe);
+        earlier.Check(recipe);
         return recipe;
     }
 

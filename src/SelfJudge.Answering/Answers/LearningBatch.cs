@@ -65,7 +65,7 @@ internal sealed class LearningBatch(RunFolder folder, Recipe recipe)
             Stages = [stage with { Steps = 1 + (count - 1) / stage.Prompts }],
         };
         recipe = RecipeFile.With(recipe, $"continuing {earlier.Run.Name}", []);
-        earlier.CheckDistance(recipe);
+        earlier.Check(recipe);
         return (new LearningBatch(folder, recipe), rows);
     }
 

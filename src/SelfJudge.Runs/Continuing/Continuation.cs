@@ -60,7 +60,8 @@ internal sealed class Continuation(RunFolder run)
         return Earlier with
         {
             Revision = Revisions.Latest,
-            Seed = unchecked(Earlier.Seed + 1),
+            // Random initial weights are made from the seed.
+            Seed = Earlier.Model.Path is null ? Earlier.Seed : unchecked(Earlier.Seed + 1),
             Continues = new() { Run = run.Path, Policy = Policy, Stages = [.. inherited.Select(InheritedStage.Of)] },
             Batch = null,
             Data = new() { World = Earlier.Data.World },
@@ -79,10 +80,15 @@ internal sealed class Continuation(RunFolder run)
         };
     }
 
-    /// <exception cref="RecipeException">The next run has a distance, and its judge gives no scores.</exception>
-    public void CheckDistance(Recipe next)
+    /// <exception cref="RecipeException">The user's choices do not fit the earlier run.</exception>
+    public void Check(Recipe next)
     {
-        if (next.Stages[0].Kl is not null && TaughtForms.OnlyCompares(next, next.Stages[0]))
+        var stage = next.Stages[0];
+        var usesStart = stage.From is null || next.JudgeOf(stage) is JudgeRef.Start
+            || next.AdapterOf(stage) is not null && next.BaseOf(stage) is null;
+        if (usesStart && next.Model.Path is null && next.Seed != Earlier.Seed)
+            throw new RecipeException($"{run.Name} needs the random weights that its seed makes: leave the seed as it is");
+        if (stage.Kl is not null && TaughtForms.OnlyCompares(next, stage))
             throw new RecipeException($"--kl needs scores, and the judge of {run.Name} only compares pairs: leave it "
                 + "out, and the run goes on with its own loss and β");
     }
