@@ -22,16 +22,9 @@ internal static class ClusterEndpoint
         looking.MapGet("/batches/{batch}/results", async (string batch, string? form, HttpResponse response, RunCatalog catalog) =>
         {
             var found = await catalog.FindBatch(batch);
-            var file = await AnswerFile.Of(null, (form, found.Endpoint) switch
-            {
-                (null, _) => AnswerForm.Full,
-                ("short", null) => AnswerForm.Short,
-                ("csv", null) => AnswerForm.Csv,
-                _ => throw new UserError("form: write short or csv, and only for a batch of prompts"),
-            }, catalog.Grains!.PromptsOf(found));
-            var lines = catalog.Grains!.LinesOf(found, file);
-            await (file.Header is null ? response.WriteLines(lines)
-                : response.WriteLines(lines.Prepend('\uFEFF' + file.Header), "text/csv"));
+            var asked = LineResponses.FormOf(form, isOfPrompts: found.Endpoint is null);
+            var file = await AnswerFile.Of(null, asked, catalog.Grains!.PromptsOf(found));
+            await response.WriteAnswers(file, catalog.Grains!.LinesOf(found, file));
         });
         looking.MapGet("/api/grains", async (string? kind, string? silo, string? job, RunCatalog catalog) =>
             Results.Json(await catalog.FindGrains(new GrainQuery(kind ?? "", silo ?? "", job ?? "")), RunsEndpoint.Json));

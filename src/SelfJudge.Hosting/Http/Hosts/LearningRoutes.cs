@@ -63,15 +63,8 @@ internal static class LearningRoutes
     private static async Task Answers(string run, string? form, HttpResponse response, RunCatalog catalog)
     {
         var batch = await BatchOf(run, catalog);
-        var (file, lines) = await batch.LinesOf(null, form switch
-        {
-            null => AnswerForm.Full,
-            "short" => AnswerForm.Short,
-            "csv" => AnswerForm.Csv,
-            _ => throw new UserError("form: write short or csv"),
-        });
-        await (file.Header is null ? response.WriteLines(lines)
-            : response.WriteLines(lines.Prepend('\uFEFF' + file.Header), "text/csv"));
+        var (file, lines) = await batch.LinesOf(null, LineResponses.FormOf(form, isOfPrompts: true));
+        await response.WriteAnswers(file, lines);
     }
 
     private static Task Pairs(HttpResponse response, IAsyncEnumerable<string> results) =>
