@@ -42,7 +42,8 @@ internal sealed class LearnedResults(LearningBatch batch)
         CancellationToken cancellation)
     {
         var status = await Follow(waits, cancellation);
-        var (done, all) = (batch.Answered, batch.Recipe.Batch!.Prompts);
+        var done = batch.Answered;
+        var all = batch.Recipe.Batch!.Prompts;
         var (file, lines) = await batch.LinesOf(path, form, keepsSeparator);
         await BatchCommands.Write(lines, Folder.Name, path, file, cancellation);
         file.Finish();

@@ -44,7 +44,8 @@ internal sealed class JudgeOptions(string meaning, bool isRequired)
     /// <exception cref="UserError">Limits are given, and the judge is no endpoint.</exception>
     public NamedJudge WithLimits(ParseResult parse, NamedJudge named)
     {
-        var (requests, timeout) = (parse.GetValue(_requests), parse.GetValue(_timeout));
+        var requests = parse.GetValue(_requests);
+        var timeout = parse.GetValue(_timeout);
         if (named.Source.Endpoint is not { } endpoint)
             return (requests ?? timeout) is null ? named : throw new UserError(
                 "--judge-requests and --judge-timeout go with --judge https://HOST/v1; a grader has the keys requests and timeout");

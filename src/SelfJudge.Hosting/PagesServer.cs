@@ -56,7 +56,8 @@ public sealed class PagesServer : IAsyncDisposable
     /// <summary>Shows the work of a cluster too, until the result is disposed.</summary>
     public IDisposable Show(IGrainFactory grains, Uri? dashboard)
     {
-        (Catalog.Grains, Catalog.Dashboard) = (grains, dashboard?.ToString());
+        Catalog.Grains = grains;
+        Catalog.Dashboard = dashboard?.ToString();
         return new Shown(Catalog);
     }
 

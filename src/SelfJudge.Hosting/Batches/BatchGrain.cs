@@ -127,7 +127,9 @@ internal sealed partial class BatchGrain([PersistentState("batch")] IPersistentS
         try
         {
             // If the deletion breaks off, the rest must not count as a completed batch.
-            (Batch.State, Batch.Done, Batch.Failed) = (RunState.Cancelled, 0, 0);
+            Batch.State = RunState.Cancelled;
+            Batch.Done = 0;
+            Batch.Failed = 0;
             await Settled(Save());
             await Stored.Remove(input.Lines);
             // A file that was uploaded over HTTP is its owner's, and may serve other batches.
@@ -165,7 +167,9 @@ internal sealed partial class BatchGrain([PersistentState("batch")] IPersistentS
     {
         if (Batch.State == RunState.Completed)
         {
-            (Batch.State, Batch.Ended, _hasBegunHere) = (RunState.Running, null, true);
+            Batch.State = RunState.Running;
+            Batch.Ended = null;
+            _hasBegunHere = true;
             SaveAndList().Ignore();
             await GoOn();
         }

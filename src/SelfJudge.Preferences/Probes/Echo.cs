@@ -26,7 +26,8 @@ internal static partial class Echo
     /// <summary>Whether the answer is the prompt cut short, reworded as a question, or behind a few words.</summary>
     public static bool IsNear(string prompt, string answer)
     {
-        var (asked, said) = (Words(prompt), Words(answer));
+        var asked = Words(prompt);
+        var said = Words(answer);
         if (Math.Min(asked.Length, said.Length) < FewestCopied || said.Except(asked).Count() >= FewestOwn)
             return false;
         // Many languages say yes by turning the question into a statement.

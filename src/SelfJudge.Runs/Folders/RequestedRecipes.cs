@@ -28,7 +28,8 @@ internal static class RequestedRecipes
         var folder = new RunFolder(request.Folder);
         if (!RunMarker.IsRun(folder) || !File.Exists(folder.Recipe))
             return request;
-        var (asked, begun) = (Of(request), RecipeFile.LoadOfRun(folder.Recipe));
+        var asked = Of(request);
+        var begun = RecipeFile.LoadOfRun(folder.Recipe);
         return begun.Rules.IsEarlierThan(asked.Rules)
             ? request with { Recipe = RecipeFile.Render(asked with { Revision = begun.Revision }) } : request;
     }

@@ -149,7 +149,8 @@ internal sealed class HostedClient : IDisposable
     // Many requests wait at once, and one of them speaks for all.
     private ValueTask Note(bool isNoticeable, string note)
     {
-        var (now, due) = (_time.GetUtcNow().UtcTicks, _nextNote);
+        var now = _time.GetUtcNow().UtcTicks;
+        var due = _nextNote;
         if (isNoticeable && now >= due
             && Interlocked.CompareExchange(ref _nextNote, now + NotePeriod.Ticks, due) == due)
             Waiting?.Invoke(note);
