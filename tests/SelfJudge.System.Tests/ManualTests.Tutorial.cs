@@ -12,7 +12,6 @@ public sealed partial class ManualTests
     public async Task The_tutorials_commands_print_what_it_shows()
     {
         var shell = new Shell(_folder);
-        shell.StandIn("dotnet", "exit 0");
         var printed = await shell.Type([$"source '{TestData.RepositoryRoot()}/tests/tutorial-reader' '{Model}' '{Samples}'",
             .. Manual.Commands(Tutorial)]);
         var shown = Manual.Blocks(Tutorial, "text").SelectMany(block => block.Split('\n', StringSplitOptions.RemoveEmptyEntries)).ToList();
@@ -20,7 +19,7 @@ public sealed partial class ManualTests
         var missing = shown.FindAll(line => !Regex.IsMatch(printed, PatternOf(line)));
         Assert.True(missing.Count == 0, $"not printed:\n{string.Join('\n', missing)}\nprinted:\n{printed}");
         Assert.DoesNotContain("who does not have", printed);
-        Assert.Contains("\n\"120\",\"How do I wrap a present?\",", File.ReadAllText(_folder["answers.csv"]));
+        Assert.Contains("\n\"160\",\"How do I plan a weekend trip?\",", File.ReadAllText(_folder["answers.csv"]));
     }
 
     // Figures and widths differ with the tiny model, and so does whatever the page leaves out.

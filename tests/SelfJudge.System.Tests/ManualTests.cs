@@ -11,6 +11,7 @@ namespace SelfJudge.SystemTests;
 /// </summary>
 public sealed partial class ManualTests : IDisposable
 {
+    private const string PapersMethod = "docs/howto/reproduce.md";
     private const string MakesRun = "selfjudge train --recipe dpo-lora --model MODEL --data pairs.jsonl --out run";
 
     private static readonly string Model = TestData.Path("llama"), Pairs = TestData.Path("preferences/hh.jsonl.gz");
@@ -19,7 +20,7 @@ public sealed partial class ManualTests : IDisposable
     private readonly TemporaryFolder _folder = new();
 
     public static TheoryData<string> HowToPages =>
-        [.. Manual.HowToPages.Where(page => !page.EndsWith("step-by-step.md", StringComparison.Ordinal) && Runnable(page).Count > 0)];
+        [.. Manual.HowToPages.Where(page => page != PapersMethod && Runnable(page).Count > 0)];
 
     public void Dispose() => _folder.Dispose();
 
@@ -39,7 +40,10 @@ public sealed partial class ManualTests : IDisposable
     {
         const int Prompts = 20;
         await using var chat = await ChatServer.PreferringLonger();
-        var output = await Open().Type([$"cp -r '{Model}' model", .. Manual.Commands("docs/howto/step-by-step.md")
+        var onSmallModel = Manual.Commands(PapersMethod)
+            .SkipWhile(command => !command.StartsWith("curl", StringComparison.Ordinal))
+            .TakeWhile(command => !command.StartsWith("selfjudge reproduce", StringComparison.Ordinal));
+        var output = await Open().Type([$"cp -r '{Model}' model", .. onSmallModel
             .Select(command => command.Replace("https://HOST/v1", chat.Address, StringComparison.Ordinal))]);
         Assert.True(File.Exists(_folder["run/report.html"]));
         Assert.Equal(Enumerable.Range(0, Prompts), File.ReadLines(_folder["answers.jsonl"]).Select(l => (int)JsonNode.Parse(l)!["index"]!));
@@ -114,7 +118,7 @@ public sealed partial class ManualTests : IDisposable
 
     // A server that does not end, a cluster, a download, a card, a person, a chat model, a file of the reader's, or more than a minute.
     [GeneratedRegex(@"selfjudge (serve|ui|silo|cluster|chat|demo|reproduce|evaluate|watch|results|runs|data export)\b|--cluster"
-        + @"|--detach|HuggingFace|https:|cuda:|--teacher|--model \S+\.gguf|feedback|runs/one|bigger-model|--print|--recipe mine")]
+        + @"|--detach|HuggingFace|https:|cuda:|--teacher|--model \S+\.gguf|feedback|--print|--recipe mine")]
     private static partial Regex NeedsMore();
 
     [GeneratedRegex("(--model|compare) run ")]

@@ -47,7 +47,7 @@ public sealed class PlanTests : IDisposable
     [Fact]
     public async Task It_prints_what_the_manual_shows()
     {
-        var shown = Manual.Blocks("docs/howto/plan.md", "").Single(block => block.StartsWith('$')).TrimEnd().Split('\n');
+        var shown = Manual.Blocks("docs/howto/memory.md", "").Single(block => block.StartsWith('$')).TrimEnd().Split('\n');
         var ended = await _folder.Client([.. shown[0].Split(' ').Skip(2).Select(word => word == "Llama-2-7b-hf" ? Model() : word)]);
         Assert.True(shown.Length > 1 && ended.ExitCode == 0, ended.ToString());
         Assert.All(shown.Skip(1), line => Assert.Contains(line, ended.Output));

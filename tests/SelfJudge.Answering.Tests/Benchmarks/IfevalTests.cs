@@ -51,7 +51,7 @@ public sealed class IfevalTests : IDisposable
         Assert.Equal((true, false), (instruction.IsKept(kept), instruction.IsKept(broken)));
     }
 
-    // IFEval's own checks, as lm-eval 0.4.13 has them. docs/howto/compare.md explains each difference.
+    // IFEval's own checks, as lm-eval 0.4.13 has them. docs/reference/tested.md explains each difference.
     [Fact]
     public void The_verdicts_on_published_answers_are_those_of_the_reference_but_for_six()
     {
