@@ -29,7 +29,8 @@ internal sealed class AlignCommand
     };
     private readonly Option<string[]> _data = new("--data")
     {
-        Description = "Preference data: files or folders. With --prompts and a grader or teacher, it may be left out.",
+        Description = "Preference data: files or folders. Without it, give --prompts with --teacher, --grader "
+            + "or --judge-form probe.",
         AllowMultipleArgumentsPerToken = true,
     };
     private readonly Option<string?> _prompts =

@@ -14,7 +14,7 @@ internal static class JsftCommand
     {
         var model = new Option<string>("--model")
         {
-            Description = "The model to start from, a Hugging Face folder or a run.",
+            Description = "The model to start from: a Hugging Face folder, or a run that trained all weights.",
             Required = true
         };
         var data = new Option<string[]>("--data")

@@ -16,8 +16,8 @@ internal static class TrainCommand
         var recipe = new OptionOrArgument("recipe", "A recipe file, or a name from 'recipes list'.");
         var model = new Option<string?>("--model")
         {
-            Description =
-            "The model to start from: a Hugging Face folder or a run. It replaces the recipe's model.path."
+            Description = "The model to start from: a Hugging Face folder, or a run that trained all weights. "
+                + "It replaces the recipe's model.path.",
         };
         var data = new Option<string[]>("--data")
         {

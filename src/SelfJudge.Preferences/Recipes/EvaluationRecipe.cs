@@ -26,7 +26,8 @@ public sealed record EvaluationRecipe
     public string? Baseline { get; init; }
 
     [Setting("The judge: oracle, a stage, start, a name from judge.endpoints or judge.graders, graders (their sum), or a model path such "
-        + "as ./judge. The default is the oracle in the built-in world, otherwise the first jsft stage, otherwise start.")]
+        + "as ./judge. The default is the oracle in the built-in world, otherwise the run's probe, "
+        + "otherwise the first jsft stage, otherwise start.")]
     public string? Judge { get; init; }
 
     [Setting("How to count a pair when the judge's two orders disagree: as a tie, or by the mean over both orders.")]

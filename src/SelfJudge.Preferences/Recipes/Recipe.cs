@@ -17,10 +17,8 @@ public sealed record Recipe
     [Setting("The seed of all randomness in the run.")]
     public ulong Seed { get; init; } = 1;
 
-    [Setting("The version of the training rules. Revision 3 turns on the negatives, stop_on_drift and share_passes of stages, and hides "
-        + "thoughts from judges. Revision 4 adds two signs of drift, and teaches answers in the form of their prompts. "
-        + "Revision 5 holds a stage at its distance, samples on all hosts, and lets labels overrule a probe's rules. "
-        + "A stored run without this key has revision 1 and keeps it. The change log lists all differences.",
+    [Setting("The version of the training rules (docs/reference/revisions.md). "
+        + "A stored run without this key has revision 1 and keeps it.",
         AtLeast = Revisions.First, AtMost = Revisions.Latest)]
     public int Revision { get; init; } = Revisions.Second;
 
