@@ -1,6 +1,7 @@
 using System.Numerics.Tensors;
 using System.Runtime.CompilerServices;
 using System.Runtime.Intrinsics;
+using System.Runtime.Intrinsics.Arm;
 using SelfJudge.Modeling.Native;
 using SelfJudge.Modeling.Tensors;
 using static SelfJudge.Modeling.Kernels.Cpu.PackedMatrix;
@@ -125,8 +126,21 @@ internal sealed unsafe class QuantizedMatrix
 
     // A shuffle gives 0 for an index outside its vector.
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private static Vector256<float> LookUp(Vector512<float> levels, Vector256<int> codes) =>
-        Vector256.Shuffle(levels.GetLower(), codes) | Vector256.Shuffle(levels.GetUpper(), codes - Vector256.Create(Simd.Width));
+    private static Vector256<float> LookUp(Vector512<float> levels, Vector256<int> codes) => AdvSimd.Arm64.IsSupported
+        ? Vector256.Create(LookUpOnArm(levels, codes.GetLower()), LookUpOnArm(levels, codes.GetUpper()))
+        : Vector256.Shuffle(levels.GetLower(), codes)
+            | Vector256.Shuffle(levels.GetUpper(), codes - Vector256.Create(Simd.Width));
+
+    // Arm looks up bytes: code c needs the bytes 4c to 4c + 3.
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static Vector128<float> LookUpOnArm(Vector512<float> levels, Vector128<int> codes)
+    {
+        var low = levels.GetLower().AsByte();
+        var high = levels.GetUpper().AsByte();
+        var bytes = (codes * 0x04040404 + Vector128.Create(0x03020100)).AsByte();
+        return AdvSimd.Arm64.VectorTableLookup(
+            (low.GetLower(), low.GetUpper(), high.GetLower(), high.GetUpper()), bytes).AsSingle();
+    }
 
     private static bool AreFinite(ReadOnlySpan<float> values) => values.IsEmpty || TensorPrimitives.IsFiniteAll(values);
 

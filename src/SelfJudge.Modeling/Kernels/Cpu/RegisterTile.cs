@@ -37,7 +37,7 @@ internal static unsafe partial class RegisterTile
     // 8 × 3 sums, three vectors of b and one of a fill 28 of 32 registers of 512 bits. With registers of 256 bits a vector
     // takes two: 6 × 1 sums, one vector of b and one of a fill 15 of 16.
     public static int MaxRows => Vector512.IsHardwareAccelerated ? 8 : 6;
-    public static int MaxStrips => Vector512.IsHardwareAccelerated ? 3 : 1;
+    public static int MaxStrips => Vector512.IsHardwareAccelerated || !Fma.IsSupported ? 3 : 1;
 
     /// <summary>Steps of depth between two turns of the prefetcher: about 100 cycles.</summary>
     public static int Chunk => Vector512.IsHardwareAccelerated ? 8 : 16;
@@ -68,9 +68,15 @@ internal static unsafe partial class RegisterTile
 
     /// <param name="rows">1 to <see cref="MaxRows"/>.</param>
     /// <param name="strips">1 to <see cref="MaxStrips"/>.</param>
-    public static void Multiply(int rows, int strips, TileOperands* operands) =>
-        (Fma.IsSupported && !Vector512.IsHardwareAccelerated ? (operands->IsNarrow ? NarrowAvx2Tiles : Avx2Tiles)[rows - 1]
-            : (operands->IsNarrow ? NarrowTiles : Tiles)[(rows - 1) * 3 + strips - 1])(operands);
+    public static void Multiply(int rows, int strips, TileOperands* operands)
+    {
+        if (!Fma.IsSupported) // Arm, and x64 before AVX2
+            MultiplyByQuads(rows, strips, operands);
+        else if (!Vector512.IsHardwareAccelerated)
+            (operands->IsNarrow ? NarrowAvx2Tiles : Avx2Tiles)[rows - 1](operands);
+        else
+            (operands->IsNarrow ? NarrowTiles : Tiles)[(rows - 1) * 3 + strips - 1](operands);
+    }
 
     // Rows and strips are constants to the compiler, which drops what a smaller tile does not have.
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.Intrinsics;
+using System.Runtime.Intrinsics.Arm;
 using System.Runtime.Intrinsics.X86;
 using SelfJudge.Preferences.Numerics;
 
@@ -186,6 +187,12 @@ internal static unsafe class Simd
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static void TransposeFourColumns(byte* source, long bytes, float* target, long stride)
     {
+        if (AdvSimd.Arm64.IsSupported)
+        {
+            TransposeFourOnArm(source, bytes, target, stride);
+            TransposeFourOnArm(source + 4 * bytes, bytes, target + 4, stride);
+            return;
+        }
         if (!Avx.IsSupported)
         {
             for (var i = 0; i < Width; i++)
@@ -200,6 +207,24 @@ internal static unsafe class Simd
         Avx.Shuffle(a0, a2, 0xEE).Store(target + stride);
         Avx.Shuffle(a1, a3, 0x44).Store(target + 2 * stride);
         Avx.Shuffle(a1, a3, 0xEE).Store(target + 3 * stride);
+    }
+
+    // Four by four elements: rows 0 and 2 are interleaved, and so are rows 1 and 3, and then the two results.
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static void TransposeFourOnArm(byte* source, long bytes, float* target, long stride)
+    {
+        var r0 = Vector128.Load((float*)source);
+        var r1 = Vector128.Load((float*)(source + bytes));
+        var r2 = Vector128.Load((float*)(source + 2 * bytes));
+        var r3 = Vector128.Load((float*)(source + 3 * bytes));
+        var even = AdvSimd.Arm64.ZipLow(r0, r2);
+        var odd = AdvSimd.Arm64.ZipLow(r1, r3);
+        AdvSimd.Arm64.ZipLow(even, odd).Store(target);
+        AdvSimd.Arm64.ZipHigh(even, odd).Store(target + stride);
+        even = AdvSimd.Arm64.ZipHigh(r0, r2);
+        odd = AdvSimd.Arm64.ZipHigh(r1, r3);
+        AdvSimd.Arm64.ZipLow(even, odd).Store(target + 2 * stride);
+        AdvSimd.Arm64.ZipHigh(even, odd).Store(target + 3 * stride);
     }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
