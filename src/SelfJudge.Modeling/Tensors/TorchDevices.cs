@@ -32,7 +32,8 @@ public static class TorchDevices
         if (!isCudaBuild)
             throw new DeviceException(
                 $"device {device} cannot be used: this program was built with LibTorch for processors, so there is only cpu; build it "
-                + $"with -p:TorchBackend=cuda to use a GPU");
+                + "with -p:TorchBackend=cuda to use a GPU, and start that build: "
+                + "'dotnet publish client -p:TorchBackend=cuda -o bin/cuda' makes bin/cuda/selfjudge");
         return count() switch
         {
             0 => throw new DeviceException(

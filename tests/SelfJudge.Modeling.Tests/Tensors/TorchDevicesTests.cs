@@ -26,7 +26,8 @@ public sealed class TorchDevicesTests
     [Fact]
     public void Without_the_cuda_package_it_says_how_to_build_with_it_and_asks_nothing_of_LibTorch() =>
         Assert.Equal("device cuda:0 cannot be used: this program was built with LibTorch for processors, so there is only cpu; build it "
-            + "with -p:TorchBackend=cuda to use a GPU",
+            + "with -p:TorchBackend=cuda to use a GPU, and start that build: "
+            + "'dotnet publish client -p:TorchBackend=cuda -o bin/cuda' makes bin/cuda/selfjudge",
             Problem("cuda:0", false, () => throw new InvalidOperationException("asked")));
 
     [Fact]
