@@ -148,8 +148,12 @@ Tensor& Copy(Tensor& target, const Tensor& source, bool) {
   return target;
 }
 
-// There are no fused kernels, so attention takes LibTorch's plain path.
-int64_t ChooseAttention(const Tensor&, const Tensor&, const Tensor&, const optional<Tensor>&, double, bool, optional<double>, bool) {
+// There are no fused kernels, so attention takes LibTorch's plain path, which needs quadratic memory.
+// A real card would take it too for grouped heads that flash attention refuses, so those are an error here.
+int64_t ChooseAttention(const Tensor& query, const Tensor&, const Tensor&, const optional<Tensor>& mask, double, bool,
+                        optional<double>, bool grouped) {
+  const bool flash = query.element_size() == 2 && query.size(-1) <= 256 && !(mask && mask->defined());
+  TORCH_CHECK(flash || !grouped, "no fused attention takes these grouped heads");
   return static_cast<int64_t>(at::SDPBackend::math);
 }
 
