@@ -6,6 +6,7 @@ using SelfJudge.Client.Recipes;
 using SelfJudge.Client.SharedOptions;
 using SelfJudge.CommandLine;
 using SelfJudge.Modeling.Hosting;
+using SelfJudge.Modeling.Native;
 using SelfJudge.Modeling.Tensors;
 using SelfJudge.Preferences.Serialization;
 using SelfJudge.Runs.Planning;
@@ -39,7 +40,7 @@ internal static class PlanCommand
         };
         var device = new Option<string>("--device") { Description = "cpu, or cuda:N.", DefaultValueFactory = _ => "cpu" };
         var dtype = Options.Choice("--dtype", WeightDtypes.Meaning, Options.NamesOf<WeightDtype>(), "auto")!;
-        var memory = Options.Size("--memory", "The device's memory. On a CPU the default is this machine's.");
+        var memory = Options.Size("--memory", "The device's memory. The default is this machine's, or its card's.");
         var noDryRun = new Option<bool>("--no-dry-run") { Description = "Compute only; measure nothing." };
         var json = new Option<bool>("--json") { Description = "Print JSON instead." };
         var isJsft = new Option<bool>("--jsft")
@@ -72,6 +73,7 @@ internal static class PlanCommand
             {
                 throw new UserError(e.Message); // a template that this tokenizer or length has no room for
             }
+            plan = plan with { Notes = [.. plan.Notes, .. CardNotes(target)] };
             if (parse.GetValue(json))
                 Terminal.Data.WriteLine(JsonSerializer.Serialize(plan, Json));
             else
@@ -95,20 +97,24 @@ internal static class PlanCommand
         {
             throw new UserError($"--{e.Message}");
         }
-        var frozen = chosen switch
+        var target = RunPreflight.TargetOf(new(device, chosen), CardOf(device));
+        var held = target.FrozenBytes == 2 ? WeightDtype.BFloat16 : WeightDtype.Float32;
+        return target with
         {
-            WeightDtype.Auto => isCuda ? 2 : 4,
-            WeightDtype.Float32 => 4,
-            _ => 2,
+            Memory = memory ?? target.Memory,
+            Host = new ModelHostOptions { Name = "plan", Dtype = WeightDtypes.NoteOn(chosen) is null ? held : chosen },
         };
-        return new PlanTarget(device, frozen, memory is not null ? memory : isCuda ? null : GC.GetGCMemoryInfo().TotalAvailableMemoryBytes,
-            new ModelHostOptions
-            {
-                Name = "plan",
-                Dtype = WeightDtypes.NoteOn(chosen) is not null ? chosen : frozen == 2 ? WeightDtype.BFloat16
-            : WeightDtype.Float32
-            });
     }
+
+    private static CudaCard? CardOf(string device) => CudaCard.Of(device == "cuda" ? "cuda:0" : device);
+
+    private static string[] CardNotes(PlanTarget target) => CardOf(target.Device) switch
+    {
+        { } card => [$"{target.Device} is {card.Name}, with {Size(card.Bytes)}"
+            + (card.HasBFloat16 ? "" : " and no bfloat16; --dtype bfloat16 plans for a newer card")],
+        null when target.Memory is null => [$"this machine has no {target.Device}: give the card's size with --memory"],
+        null => [],
+    };
 
     private static void Print(RunPlan plan)
     {

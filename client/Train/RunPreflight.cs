@@ -3,6 +3,7 @@ using SelfJudge.Answering;
 using SelfJudge.Client.Recipes;
 using SelfJudge.Client.Sessions;
 using SelfJudge.Modeling.Hosting;
+using SelfJudge.Modeling.Native;
 using SelfJudge.Modeling.Planning;
 using SelfJudge.Modeling.Tensors;
 using SelfJudge.Preferences.Data;
@@ -15,6 +16,12 @@ namespace SelfJudge.Client.Train;
 /// <summary>What a user is told about a run before it starts.</summary>
 internal static partial class RunPreflight
 {
+    private static readonly string[] HeldRoles =
+    [
+        StageMemory.Base, StageMemory.Policy, StageMemory.Adapter,
+        StageMemory.Gradients, StageMemory.Optimizer, StageMemory.Masters,
+    ];
+
     /// <summary>Says which rules a recipe gets that names no revision.</summary>
     /// <param name="named">The recipe's file or name.</param>
     public static void NoteRevision(string named, IEnumerable<string> settings)
@@ -26,12 +33,16 @@ internal static partial class RunPreflight
                 + $"of version 0.1.0, revision={Revisions.Latest} takes the newest rules");
     }
 
-    /// <summary>This process's device, for the planner. The memory of a GPU is not known.</summary>
-    public static PlanTarget TargetOf(DeviceChoice device)
+    /// <summary>This process's device, for the planner.</summary>
+    public static PlanTarget TargetOf(DeviceChoice device) => TargetOf(device, CudaCard.Of(device.Device));
+
+    /// <param name="card">Null for a CPU, and for a GPU that is not in this machine.</param>
+    public static PlanTarget TargetOf(DeviceChoice device, CudaCard? card)
     {
         var isCpu = device.Device == TorchDevices.Cpu;
-        var bytes = device.Dtype == WeightDtype.Float32 || isCpu && device.Dtype == WeightDtype.Auto ? 4 : 2;
-        return new PlanTarget(device.Device, bytes, isCpu ? GC.GetGCMemoryInfo().TotalAvailableMemoryBytes : null,
+        var bytes = HostDevice.IsHalved(device.Dtype, isCpu, card) ? 2 : 4;
+        var memory = isCpu ? GC.GetGCMemoryInfo().TotalAvailableMemoryBytes : card?.Bytes;
+        return new PlanTarget(device.Device, bytes, memory,
             new ModelHostOptions { Name = "plan", Device = device.Device, Dtype = device.Dtype });
     }
 
@@ -49,19 +60,25 @@ internal static partial class RunPreflight
         foreach (var stage in plan.Stages.Where(s => s.Fits == false))
         {
             var fitting = stage.Remedies.Where(r => r.DeviceBytes <= memory).Select(r => r.Setting).ToList();
-            var problem = $"stage {stage.Name} needs up to {stage.DeviceBytes / 1e9:0.0#} GB, and this machine has {memory / 1e9:0.0#}. "
+            var advice = target.IsCpu ? "an adapter together with --dtype bfloat16, or a quantized model"
+                : "an adapter together with optimizer.gradient_checkpointing, or a smaller model";
+            var problem = $"stage {stage.Name} needs up to {stage.DeviceBytes / 1e9:0.0#} GB, "
+                + $"and {NameOf(target)} has {memory / 1e9:0.0#}. "
                 + (fitting.Count > 0 ? $"It would fit with {string.Join(", or with ", fitting)}"
-                    : "Try an adapter together with --dtype bfloat16, or a quantized model; 'plan' shows where the memory goes");
-            if (stage.Memory.Where(IsHeld).Sum(item => item.Bytes) > memory)
+                    : $"Try {advice}; 'plan' shows where the memory goes");
+            if (stage.Memory.Where(item => IsHeld(item, target)).Sum(item => item.Bytes) > memory)
                 throw new UserError(problem);
             RunRecipe.Warn(problem);
         }
     }
 
-    // What an earlier stage leaves in memory has that stage's name after the role.
-    private static bool IsHeld(MemoryItem item) =>
-        new[] { StageMemory.Base, StageMemory.Policy, StageMemory.Adapter, StageMemory.Gradients, StageMemory.Optimizer }
-            .Any(role => item.Role.StartsWith(role, StringComparison.Ordinal));
+    /// <summary>What a message calls the device.</summary>
+    public static string NameOf(PlanTarget target) => target.IsCpu ? "this machine" : target.Device;
+
+    // What an earlier stage leaves in memory has that stage's name after the role. A GPU may hold it in fewer bits
+    // than the plan counts, so there it is no reason to refuse.
+    private static bool IsHeld(MemoryItem item, PlanTarget target) => item.OnDevice && HeldRoles.Any(role =>
+        target.IsCpu ? item.Role.StartsWith(role, StringComparison.Ordinal) : item.Role == role);
 
     [GeneratedRegex(@"(?:^|[{,])\s*[""']?revision[""']?\s*[:=]", RegexOptions.Multiline)]
     private static partial Regex RevisionKey();

@@ -25,6 +25,10 @@ internal sealed record HostDevice(string Description, Device Torch, ScalarType F
     /// <summary>Makes a recorder of decoding steps; null if they are not recorded.</summary>
     public Func<IGraphRecorder>? Graphs { get; init; }
 
+    /// <summary>Whether frozen weights are held in bfloat16. A card that is not known is taken to have it.</summary>
+    public static bool IsHalved(WeightDtype dtype, bool isCpu, CudaCard? card) =>
+        dtype == WeightDtype.Auto ? !isCpu && card?.HasBFloat16 != false : dtype != WeightDtype.Float32;
+
     /// <summary>The device that options name, with LibTorch loaded.</summary>
     /// <exception cref="DeviceException">There is no such device, or it cannot compute with the type of weights.</exception>
     public static HostDevice Open(ModelHostOptions options)
@@ -36,12 +40,10 @@ internal sealed record HostDevice(string Description, Device Torch, ScalarType F
         var isCpu = device == TorchDevices.Cpu;
         var rounds = options.Dtype == WeightDtype.Rounded;
         var card = CudaCard.Of(device);
-        var isHalved = options.Dtype == WeightDtype.Auto ? !isCpu && card?.HasBFloat16 != false
-            : options.Dtype != WeightDtype.Float32;
         return new HostDevice(
             WeightDtypes.NoteOn(options.Dtype) is { } note ? $"{device}, {note}" : device,
             Ops.DeviceNamed(device),
-            isHalved ? ScalarType.BFloat16 : ScalarType.Float32,
+            IsHalved(options.Dtype, isCpu, card) ? ScalarType.BFloat16 : ScalarType.Float32,
             options.Kernels ?? (rounds ? CpuKernels.Rounding : isCpu ? CpuKernels.Instance : TorchKernels.Instance),
             isCpu ? options.Workers : 1)
         {

@@ -43,6 +43,23 @@ public sealed class BeforeARunTests : IDisposable
             RunPreflight.CheckMemory(recipe, data, target with { Memory = 20 * weights }, default)));
     }
 
+    [Fact]
+    public async Task An_offloaded_optimizer_does_not_count_against_a_card()
+    {
+        var weights = new FileInfo(TestData.Path("llama/model.safetensors")).Length;
+        var target = RunPreflight.TargetOf(new("cuda:0", default), card: null) with { Memory = 3 * weights };
+        var refused = await Assert.ThrowsAsync<UserError>(() => Check("false"));
+        Assert.Contains("and cuda:0 has", refused.Message, StringComparison.Ordinal);
+        Assert.Null(await Record.ExceptionAsync(() => Check("true")));
+
+        Task Check(string offload)
+        {
+            var (recipe, data) = RunRecipe.Load("jsft-files", TestData.Path("llama"), [Pairs()], [],
+                [$"stages.JSFT.optimizer.offload={offload}"]);
+            return RunPreflight.CheckMemory(recipe, data, target, default);
+        }
+    }
+
     private string Pairs()
     {
         File.WriteAllLines(_folder.In("pairs.jsonl"),
