@@ -193,6 +193,15 @@ public static class AdapterFolder
             HuggingFaceFiles.AddCard(temporary, config, origin, baseModel);
         });
 
+    // PEFT takes no layers beside a pattern, so the pattern has to name each module.
+    private static IReadOnlyList<string> TargetsIn(LoraConfig config, IReadOnlyList<NamedArray> weights)
+    {
+        const string Before = "base_model.model.", After = ".lora_A.weight";
+        var names = weights.Select(array => array.Name).Where(name => name.EndsWith(After, StringComparison.Ordinal));
+        return config.Layers is null ? config.TargetModules
+            : [.. names.Select(name => name[Before.Length..^After.Length])];
+    }
+
     internal static void WriteFiles(string folder, LoraConfig config, string baseModel, IReadOnlyList<NamedArray> weights,
         double dropout = 0)
     {
@@ -205,7 +214,7 @@ public static class AdapterFolder
             ["r"] = config.Rank,
             ["lora_alpha"] = config.Alpha,
             ["lora_dropout"] = dropout,
-            ["target_modules"] = config.IsOfTextPart ? (JsonNode)Multimodal.TargetPattern(config.TargetModules)
+            ["target_modules"] = config.IsOfTextPart ? (JsonNode)Multimodal.TargetPattern(TargetsIn(config, weights))
                 : new JsonArray([.. config.TargetModules.Select(m => (JsonNode)m)]),
             ["use_rslora"] = config.RankStabilized,
             ["use_dora"] = false,
@@ -216,7 +225,7 @@ public static class AdapterFolder
             ["rank_pattern"] = JsonSerializer.SerializeToNode(config.RankPattern ?? new Dictionary<string, int>()),
             ["alpha_pattern"] = JsonSerializer.SerializeToNode(config.AlphaPattern ?? new Dictionary<string, float>()),
             ["modules_to_save"] = config.ScalarHead ? new JsonArray("score") : null,
-            ["layers_to_transform"] = null,
+            ["layers_to_transform"] = config.IsOfTextPart ? null : JsonSerializer.SerializeToNode(config.Layers),
             ["layers_pattern"] = null,
             ["revision"] = hub?.Commit,
         }.ToJsonString(JsonStyle.Indented));

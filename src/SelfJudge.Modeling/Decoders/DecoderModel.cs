@@ -25,6 +25,12 @@ public sealed class DecoderModel(DecoderWeights weights, LoraAdapter? adapter, I
     /// <summary>The scalar head [1, D]: the adapter's if it has one, else that of the base weights; null if there is none.</summary>
     public Tensor? Score => Adapter?.Score ?? Weights.Score;
 
+    /// <summary>Where its host keeps what sampling has computed; null if nowhere.</summary>
+    internal TraceCache? Traces { get; init; }
+
+    /// <summary>How many layers lie below its adapter, and so are those of the base model.</summary>
+    internal int BareLayers { get; } = adapter?.Config.LayersBelow(weights.Config) ?? weights.Config.NumHiddenLayers;
+
     /// <summary>What training changes: the adapter where there is one, else all weights.</summary>
     internal FlatBuffer Trained => Adapter?.Buffer ?? Weights.Buffer;
 
@@ -58,6 +64,12 @@ public sealed class DecoderModel(DecoderWeights weights, LoraAdapter? adapter, I
     public Tensor Hidden(PackedBatch batch, KvCache cache, int[] slots, int[]? rows = null) =>
         Hidden(batch, Cached(batch, cache, slots), null, rows, Config.Recurrent is null ? null : Array.ConvertAll(slots, cache.StateOf));
 
+    /// <summary>
+    /// The same for a model without recurrent blocks, which shows its states as <see cref="Observe"/> does.
+    /// </summary>
+    internal Tensor Hidden(PackedBatch batch, KvCache cache, int[] slots, int[]? rows, Action<int, Tensor> observe) =>
+        Hidden(batch, Cached(batch, cache, slots), null, rows, observe: observe);
+
     /// <summary>The same for whole prompts, whose keys and values go to the slots of a <see cref="SlotCache"/>.</summary>
     internal Tensor Hidden(PackedBatch batch, SlotCache cache, int[] slots, int[]? rows)
     {
@@ -71,8 +83,17 @@ public sealed class DecoderModel(DecoderWeights weights, LoraAdapter? adapter, I
 
     /// <summary>Shows the states [T, D] after each of the first layers, and returns the last of them after the final norm.</summary>
     /// <param name="observe">Gets the number of layers passed.</param>
-    internal Tensor Observe(PackedBatch batch, int depth, Action<int, Tensor> observe) =>
-        Hidden(batch, Packed(batch), null, null, depth: depth, observe: observe);
+    /// <param name="held">Gives a layer's keys and values of the tokens before the batch's.</param>
+    internal Tensor Observe(PackedBatch batch, int depth, Action<int, Tensor> observe,
+        Func<int, HeldRows>? held = null) =>
+        Hidden(batch, held is null ? Packed(batch) : After(batch, held), null, null, depth: depth, observe: observe);
+
+    /// <summary>
+    /// As <see cref="Hidden(PackedBatch, Tape?)"/>, without the lower layers that sampling has computed. Only rows that
+    /// predict a token are right, because a sample's last token never passed through the model.
+    /// </summary>
+    internal Tensor Predicting(PackedBatch batch, Tape? tape = null) =>
+        Hidden(batch, Packed(batch), tape, null, start: LowerStates.Of(this, batch));
 
     /// <summary>The step from tokens to the next logits as a script, for rows with these adapters instead of the model's own.</summary>
     internal StepScript ScriptOfStep(IReadOnlyList<LoraAdapter?> adapters)
@@ -98,11 +119,12 @@ public sealed class DecoderModel(DecoderWeights weights, LoraAdapter? adapter, I
         };
         var dX = Ops.ZerosLike(tape.Last!);
         pass.NormBackward(TensorNames.FinalNorm(Config), Ops.To(dHidden, dX.dtype), tape.Last!, dX);
-        for (var i = Weights.Layers.Count - 1; i >= 0; i--)
+        for (var i = Weights.Layers.Count - 1; i >= tape.FirstLayer; i--)
         {
             using var scope = Ops.Scope();
             var layer = Weights.Layers[i];
-            layer.Backward(pass, tape.Checkpointing ? layer.Recompute(pass, tape.Inputs[i]) : tape.Layers[i], dX);
+            var at = i - tape.FirstLayer;
+            layer.Backward(pass, tape.Checkpointing ? layer.Recompute(pass, tape.Inputs[at]) : tape.Layers[at], dX);
         }
         if (@base is null)
             return;
@@ -163,23 +185,24 @@ public sealed class DecoderModel(DecoderWeights weights, LoraAdapter? adapter, I
         new(Weights, Adapter, Kernels.ForPass(tensors), layer => _rotary[layer], batch, attend, tensors);
 
     private Tensor Hidden(PackedBatch batch, Attend attend, Tape? tape, int[]? rows, RecurrentState[]? states = null,
-        int depth = int.MaxValue, Action<int, Tensor>? observe = null)
+        int depth = int.MaxValue, Action<int, Tensor>? observe = null, LowerStates? start = null)
     {
         if (batch.Positions.Length > 0 && batch.Positions.Max() is var last && last >= _positions)
             throw new ArgumentException($"a sequence of {last + 1} tokens is longer than the {_positions} positions of the model");
         using var tensors = new PassTensors();
         var pass = PassOf(batch, attend, tensors) with { States = states };
-        var x = Scaled(pass.Embed(Weights.EmbeddingMatrix), Config.EmbeddingScale);
+        var x = start?.Rows ?? Scaled(pass.Embed(Weights.EmbeddingMatrix), Config.EmbeddingScale);
         pass = pass with { Side = SideStreams.Of(pass, x) };
         tape?.Side = pass.Side;
-        foreach (var (index, layer) in Weights.Layers.Take(depth).Index())
+        foreach (var (index, layer) in Weights.Layers.Take(depth).Index().Skip(start?.Layers ?? 0))
         {
+            var taping = index >= tape?.FirstLayer ? tape : null;
             var entered = x;
-            x = Through(layer, layer == Weights.Layers[^1] ? pass with { Rows = rows } : pass, entered, tape);
+            x = Through(layer, layer == Weights.Layers[^1] ? pass with { Rows = rows } : pass, entered, taping);
             observe?.Invoke(index + 1, x);
-            if (tape is null)
+            if (taping is null)
                 entered.Dispose();
-            else if (tape.Checkpointing)
+            else if (taping.Checkpointing)
                 x = MoveDown(x);
         }
         if (tape is not null)
@@ -230,6 +253,9 @@ public sealed class DecoderModel(DecoderWeights weights, LoraAdapter? adapter, I
         }
         return kernels.Attend(qkv, heads, batch.Offsets, batch.Shared, held, rows);
     };
+
+    private static Attend After(PackedBatch batch, Func<int, HeldRows> held) => (kernels, layer, heads, qkv, rows) =>
+        kernels.Attend(qkv, heads, batch.Offsets, new int[batch.Sequences], held(layer), rows);
 
     // To all that the slots hold, to which the batch is appended.
     private static Attend Cached(PackedBatch batch, KvCache cache, int[] slots)

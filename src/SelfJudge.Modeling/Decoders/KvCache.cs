@@ -139,6 +139,15 @@ public sealed class KvCache(DecoderConfig config, Device device, IKernels kernel
             BlockRows.Copy(Layer(i), _slots[slot].Blocks, first, rowsOfLayer(i), rows, intoBlocks: false);
     }
 
+    /// <summary>A copy of one layer's keys and values of some of a slot's tokens, as such rows.</summary>
+    internal Tensor Rows(int slot, int layer, int first, int count)
+    {
+        var rows = Ops.Empty(device, ScalarType.Float32, count, 2 * config.HeadsOf(layer).KeyValueWidth);
+        BlockRows.Copy(Layer(layer), _slots[slot].Blocks, first, rows, [.. Enumerable.Range(0, count)],
+            intoBlocks: false);
+        return rows;
+    }
+
     private static int BlocksFor(int tokens) => (int)((tokens + BlockTokens - 1L) / BlockTokens);
 
     // Layer by layer, so that only one layer is ever there twice.

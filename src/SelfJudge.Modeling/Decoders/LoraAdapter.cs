@@ -20,6 +20,10 @@ public sealed record LoraConfig(int Rank, float Alpha, IReadOnlyList<string> Tar
     /// <summary>Overrides of <see cref="Alpha"/>, by module name pattern. The first match applies.</summary>
     public IReadOnlyDictionary<string, float>? AlphaPattern { get; init; }
 
+    /// <summary>PEFT's <c>layers_to_transform</c>: the only adapted layers, counted from 0; null is all.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<int>? Layers { get; init; }
+
     /// <summary>Whether the adapter is for the text part of a multimodal model, and is saved under that model's module names.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsOfTextPart { get; init; }
@@ -27,8 +31,10 @@ public sealed record LoraConfig(int Rank, float Alpha, IReadOnlyList<string> Tar
     /// <summary>The factor of B·A for modules that match no pattern.</summary>
     public float Scale => ScaleBy(Rank, Alpha);
 
-    /// <summary>Whether a projection of a layer is adapted.</summary>
-    public bool Targets(int layer, Projection projection) => TargetModules.Any(t => projection.IsNamed(layer, t));
+    /// <summary>Whether a projection of a layer is adapted. One that is named in full always is.</summary>
+    public bool Targets(int layer, Projection projection) => Layers?.Contains(layer) == false
+        ? TargetModules.Contains(projection.NameIn(layer))
+        : TargetModules.Any(t => projection.IsNamed(layer, t));
 
     public int RankOf(int layer, Projection projection) => ModulePattern.Find(RankPattern, projection.NameIn(layer), Rank);
 
@@ -50,6 +56,12 @@ public sealed record LoraConfig(int Rank, float Alpha, IReadOnlyList<string> Tar
             named = attention;
         return this with { TargetModules = named.SequenceEqual(TargetModules) ? TargetModules : named, IsOfTextPart = model.IsTextPart };
     }
+
+    /// <summary>How many of a model's layers lie below the first adapted one.</summary>
+    internal int LayersBelow(DecoderConfig model) => Projection.InLayers(model)
+        .Where(found => Targets(found.Layer, found.Projection))
+        .Select(found => found.Layer)
+        .FirstOrDefault(model.NumHiddenLayers);
 
     private static string NameIn(Architecture family, string target) => target switch
     {

@@ -44,6 +44,7 @@ public sealed class ParameterLayout
             throw new ArgumentException(
                 $"the adapter's target {nothing} is no projection of the model; they are "
                 + string.Join(", ", Projection.All(config).Select(p => p.Module)));
+        CheckLayers(config, lora);
         foreach (var (i, projection) in projections.Where(p => lora.Targets(p.Layer, p.Projection)))
         {
             var rank = lora.RankOf(i, projection);
@@ -74,6 +75,17 @@ public sealed class ParameterLayout
             else
                 ranges.Add((p.Offset, p.Size));
         return ranges;
+    }
+
+    private static void CheckLayers(DecoderConfig config, LoraConfig lora)
+    {
+        if (lora.Layers is not { } layers)
+            return;
+        var count = config.NumHiddenLayers;
+        if (layers.Where(layer => layer < 0 || layer >= count).ToList() is [var missing, ..])
+            throw new ArgumentException($"the model has no layer {missing}: name layers from 0 to {count - 1}");
+        if (lora.LayersBelow(config) == count)
+            throw new ArgumentException("the adapter's layers have none of its targets: name other layers or targets");
     }
 
     private void Add(string name, ParameterRole role, params long[] shape)

@@ -9,6 +9,11 @@ public sealed class Tape(PackedBatch batch, bool checkpointing = false)
     public PackedBatch Batch { get; } = batch;
     internal bool Checkpointing { get; } = checkpointing;
 
+    /// <summary>
+    /// The lowest layer that is trained. Nothing is kept of those below it, and the lists begin here.
+    /// </summary>
+    internal int FirstLayer { get; init; }
+
     /// <summary>Per layer its activations; with checkpointing there are none.</summary>
     internal List<LayerTape> Layers { get; } = [];
 

@@ -138,7 +138,7 @@ internal sealed class BatchRunner(ModelHostOptions options, HostDevice device, M
             {
                 using var scope = Ops.Scope();
                 var responses = new ResponseBatch([.. batch.Select(i => (sequences[i].Prompt, sequences[i].Response))]);
-                var hidden = model.Hidden(responses.Batch);
+                var hidden = model.Predicting(responses.Batch);
                 var sums = responses.Sums(TokenLogProbs.Forward(model, hidden, responses.Rows, responses.Targets));
                 foreach (var (i, sum) in batch.Zip(sums))
                     result[i] = sum;

@@ -16,6 +16,9 @@ internal sealed class SharedWeights(DecoderWeights weights)
     /// <summary>The hash of the files that they were read from; null if they were made in memory.</summary>
     public Lazy<string>? Hash { get; init; }
 
+    /// <summary>Where samples on these weights leave their traces; null for weights that training changes.</summary>
+    public TraceCache? Traces { get; init; }
+
     /// <summary>Where all models on these weights generate together; null if they cannot.</summary>
     public Lane? Lane { get; set; }
 
@@ -67,7 +70,8 @@ internal sealed class HostedModel : IDisposable
     public DecoderModel Inference { get; }
 
     /// <summary>The model with its adapter off.</summary>
-    public DecoderModel Bare => field ??= _adapter is null ? Model : new DecoderModel(Model.Weights, null, Model.Kernels);
+    public DecoderModel Bare => field ??=
+        _adapter is null ? Model : new DecoderModel(Model.Weights, null, Model.Kernels) { Traces = Model.Traces };
 
     public PromptEncoder Encoder { get; private set; }
     public ModelDescription Description =>
@@ -87,6 +91,9 @@ internal sealed class HostedModel : IDisposable
     /// <summary>What trains it, here or on another host; null where nothing does.</summary>
     public TrainingSpec? Training { get; set; }
 
+    /// <summary>Whether its training has begun and not ended.</summary>
+    public bool IsLearning { get; set; }
+
     /// <summary>One for each worker.</summary>
     public Lane[] Lanes { get; }
 
@@ -98,7 +105,7 @@ internal sealed class HostedModel : IDisposable
     public bool IsGenerating => OwnLanes.Any(l => !l.IsEmpty) || _weights.Lane?.Holds(Model) == true;
 
     /// <summary>What its jobs sample from now.</summary>
-    public JobPolicy Policy => new(Inference, Id, Version, MaxActiveSequences);
+    public JobPolicy Policy => new(Inference, Id, Version, MaxActiveSequences) { IsLearning = IsLearning };
 
     /// <summary>The lanes in which one worker generates with it.</summary>
     public IEnumerable<Lane> LanesOf(int worker) =>

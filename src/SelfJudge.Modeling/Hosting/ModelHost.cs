@@ -183,6 +183,7 @@ public sealed class ModelHost : IModelHost, IDisposable
 
     public Task SetWeightsAsync(string model, TrainedWeights weights) => RunExclusive(model, () =>
     {
+        Store.Traces?.Clear();
         Find(model).Trained.CopyFrom(weights.Parts);
         Find(model).Version = weights.Version;
     });

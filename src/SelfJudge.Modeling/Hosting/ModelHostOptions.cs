@@ -123,6 +123,9 @@ public sealed record ModelHostOptions
     /// <summary>Whether sampling uses the prefix cache. A benchmark that repeats its prompts switches that off.</summary>
     internal bool CachesPrompts { get; init; } = true;
 
+    /// <summary>The memory for the traces of samples; null is an eighth of what is free.</summary>
+    internal long? TraceBytes { get; init; }
+
     internal bool StatesPrefixCacheBytes => _prefixCacheBytes is not null;
 
     /// <summary>The memory for the keys and values of all running generations. Null means half of the memory that is free when generation

@@ -19,6 +19,9 @@ namespace SelfJudge.Modeling.Hosting;
 /// </summary>
 internal sealed class ModelStore(ModelHostOptions options, HostDevice device, TimeProvider time) : IDisposable
 {
+    // For a system that does not say how much memory is free.
+    private const long UsualTraceBytes = 512 << 20;
+
     private readonly ConcurrentDictionary<string, HostedModel> _models = new(StringComparer.Ordinal);
 
     // Models whose matrices are packed for generation. Weights change by exclusive work alone, before which they are given back.
@@ -29,6 +32,11 @@ internal sealed class ModelStore(ModelHostOptions options, HostDevice device, Ti
 
     /// <summary>What the models have read. Null on a GPU, where results would depend on what was read before.</summary>
     public HostPrefixes? Prefixes => device.IsCpu ? LazyInitializer.EnsureInitialized(ref field, () => new(options, Trains)) : null;
+
+    /// <summary>What sampling has computed. Null where a reading would not give the same bits.</summary>
+    public TraceCache? Traces { get; } =
+        device.Kernels.AreForGpu || options.Dtype is WeightDtype.Rounded or WeightDtype.Int8 ? null
+        : new(() => options.TraceBytes ?? SystemMemory.Available / 8 ?? UsualTraceBytes);
 
     /// <summary>The loaded models.</summary>
     public ICollection<HostedModel> Models => _models.Values;
@@ -63,6 +71,7 @@ internal sealed class ModelStore(ModelHostOptions options, HostDevice device, Ti
         if (!_models.TryRemove(id, out var hosted))
             return;
         hosted.Dispose();
+        Traces?.Clear();
         NativeHeap.GiveBack();
     }
 
@@ -75,6 +84,7 @@ internal sealed class ModelStore(ModelHostOptions options, HostDevice device, Ti
         Unload(spec.Policy);
         var policy = NewPolicy(spec, from).Within(from.Encoder.MaxLength, from.MaxActiveSequences);
         policy.Training = spec;
+        policy.IsLearning = true;
         if (spec.UnloadsStart && !device.IsCpu && policy.Model.Adapter is null)
             Unload(spec.From);
         return _models[spec.Policy] = policy;
@@ -88,6 +98,8 @@ internal sealed class ModelStore(ModelHostOptions options, HostDevice device, Ti
     public void Freeze(HostedModel trained)
     {
         trained.Version = 0;
+        trained.IsLearning = false;
+        Traces?.Clear();
         var isWhole = trained.Model.Adapter is null;
         if (TryFind(trained.Id) != trained || !trained.HasValueHead && (!isWhole || device.FrozenType == ScalarType.Float32))
             return;
@@ -197,7 +209,7 @@ internal sealed class ModelStore(ModelHostOptions options, HostDevice device, Ti
         if (source.Initial is { } initial)
         {
             var drawn = DecoderWeights.Random(initial.Config, initial.Seed, device.Torch, device.FrozenType);
-            return NewModel(id, new SharedWeights(drawn), null, initial.Tokenizer,
+            return NewModel(id, new SharedWeights(drawn) { Traces = Traces }, null, initial.Tokenizer,
                 idsOnly ?? (named == DialogueTemplate.Auto ? DialogueTemplate.World : DialogueTemplate.ByName(named)));
         }
         var folder = source.Folder ?? throw new ArgumentException($"model '{id}': neither a folder nor an initial model is given");
@@ -225,7 +237,8 @@ internal sealed class ModelStore(ModelHostOptions options, HostDevice device, Ti
         config = config with { EosTokenIds = [.. ends] };
         var files = new WeightFiles(folder);
         var weights = ReadWeights(folder, config);
-        return NewModel(id, new SharedWeights(weights) { Hash = new(files.Hash) }, null, text, dialogue);
+        return NewModel(id, new SharedWeights(weights) { Hash = new(files.Hash), Traces = Traces }, null, text,
+            dialogue);
     }
 
     private DecoderWeights ReadWeights(string folder, DecoderConfig config)
@@ -267,7 +280,7 @@ internal sealed class ModelStore(ModelHostOptions options, HostDevice device, Ti
         IDialogueTemplate dialogue, ScalarHead head = ScalarHead.None)
     {
         var config = weights.Weights.Config;
-        var model = new DecoderModel(weights.Weights, adapter, device.Kernels);
+        var model = new DecoderModel(weights.Weights, adapter, device.Kernels) { Traces = weights.Traces };
         var encoder = new PromptEncoder(tokenizer, dialogue, config.MaxPositionEmbeddings);
         if (device.HasEightBits)
             weights.Weights.CopyToEightBits();

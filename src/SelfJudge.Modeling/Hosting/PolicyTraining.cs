@@ -21,6 +21,7 @@ internal sealed class PolicyTraining(ModelHost host, HostedModel policy, SharedW
                 $"the objective trains a scalar head as {objective.Head}, and the training was opened with another");
         var report = trainer.Step(objective, learningRate);
         policy.Version++;
+        host.Store.Traces?.Clear();
         host.Meter.AddTrained(report.Tokens);
         return report;
     });

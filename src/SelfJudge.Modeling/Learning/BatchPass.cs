@@ -45,16 +45,18 @@ public sealed class BatchPass
     {
         using var scope = Ops.Scope();
         var model = _reference ?? throw new InvalidOperationException("there is no reference model");
-        return TokenLogProbs.Forward(model, Tempered(model.Hidden(responses.Batch)), responses.Rows, responses.Targets);
+        return TokenLogProbs.Forward(model, Tempered(model.Predicting(responses.Batch)), responses.Rows,
+            responses.Targets);
     }
 
     /// <summary>Runs the policy's forward pass on a batch. If gradients are needed, keeps the activations for the backward pass.</summary>
-    public void Forward(PackedBatch batch)
-    {
-        _tape = _gradient is null ? null : new Tape(batch, _checkpointing);
-        _hidden = _policy.Hidden(batch, _tape);
-        _units = null;
-    }
+    public void Forward(PackedBatch batch) => _hidden = _policy.Hidden(batch, NewTape(batch));
+
+    /// <summary>
+    /// The same where only the responses' log-probabilities are wanted, which may save the lower layers.
+    /// </summary>
+    internal void Forward(ResponseBatch responses) =>
+        _hidden = _policy.Predicting(responses.Batch, NewTape(responses.Batch));
 
     /// <summary>log π(targets[i]) at row rows[i], in nats. The logits are not kept.</summary>
     /// <exception cref="ArgumentException">There is not one target for each row.</exception>
@@ -97,6 +99,14 @@ public sealed class BatchPass
         var dHidden = Ops.ZerosLike(Hidden);
         ScalarReadings.BackwardInto(_policy, Hidden, rows, byScalar, dHidden, Gradient.Score);
         _policy.Backward(_tape!, dHidden, Gradient.Base, Gradient.Adapter);
+    }
+
+    private Tape? NewTape(PackedBatch batch)
+    {
+        _units = null;
+        _tape = _gradient is null ? null
+            : new Tape(batch, _checkpointing) { FirstLayer = _gradient.Base is null ? _policy.BareLayers : 0 };
+        return _tape;
     }
 
     // Logits are linear in the hidden states, which are far fewer.

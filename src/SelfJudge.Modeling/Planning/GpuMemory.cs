@@ -28,7 +28,8 @@ internal sealed class GpuMemory(StageLoad load)
     public long Training(long tokens)
     {
         var floats = ModelMemory.TrainingFloats(Config, load.Lora, load.GradientCheckpointing)
-            + Padded * (load.GradientCheckpointing ? 1 : Config.NumHiddenLayers) + Config.IntermediateSize;
+            + Padded * (load.GradientCheckpointing ? 1 : ModelMemory.TapedLayers(Config, load.Lora))
+            + Config.IntermediateSize;
         // Hidden states and their gradient are float32 too. A block of logits has its log-softmax beside it, and a rounded copy.
         var logits = Math.Min(tokens * Config.VocabSize, TokenLogProbs.GpuBlockElements);
         return tokens * (ElementBytes * floats + 2L * ModelMemory.FloatBytes * Config.HiddenSize)

@@ -34,12 +34,17 @@ public static class ModelMemory
     /// <summary>Activations per token at that peak.</summary>
     internal static long TrainingFloats(DecoderConfig config, LoraConfig? lora, bool checkpointing)
     {
-        long hidden = config.HiddenSize, layers = config.NumHiddenLayers;
+        long hidden = config.HiddenSize;
+        var layers = TapedLayers(config, lora);
         var kept = checkpointing ? (layers - 1) * hidden + TapeFloats(config, lora) : layers * TapeFloats(config, lora);
         // The last layer's output, its norm, and the gradients of both; then what the gradient of one layer takes, in its largest block.
         var passing = 4 * hidden + hidden + Layer.All(config).SelectMany(layer => layer.Blocks).Max(block => block.BackwardFloats);
         return kept + passing + 2 * SideStreams.Floats(config);
     }
+
+    /// <summary>The layers that a backward pass goes through.</summary>
+    internal static int TapedLayers(DecoderConfig config, LoraConfig? lora) =>
+        config.NumHiddenLayers - (lora?.For(config).LayersBelow(config) ?? 0);
 
     /// <summary>Peak bytes of a forward pass without a tape: one layer's input, activations and output.</summary>
     public static long Forward(DecoderConfig config, LoraConfig? lora, long tokens) =>

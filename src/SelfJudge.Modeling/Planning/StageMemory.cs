@@ -120,7 +120,7 @@ public static class StageMemory
     /// </summary>
     public static IReadOnlyList<MemoryItem> Peak(StageLoad load)
     {
-        var cache = load.Prompts.Count == 0 ? 0 : CacheBytes(load);
+        var cache = load.Prompts.Count == 0 ? 0 : CacheBytes(load) + SampledBytes(load);
         var activations = Math.Max(TrainingBytes(load), ForwardBytes(load) + PackedBytes(load)) + PrefixBytes(load);
         return
         [
@@ -170,6 +170,16 @@ public static class StageMemory
 
     private static long PrefixBytes(StageLoad load) =>
         load.IsCpu ? ModelMemory.PrefixCache(load.Config, load.Judged.Sum(n => (long)n), load.PrefixCacheBytes) : 0;
+
+    private static long SampledBytes(StageLoad load)
+    {
+        if (load is not { IsCpu: true, HasEightBits: false, Lora: { } lora })
+            return 0;
+        var below = lora.For(load.Config).LayersBelow(load.Config);
+        var tokens = load.Prompts.Sum(prompt => prompt + (long)load.Samples * load.MaxNewTokens);
+        var each = TraceLayout.Of(load.Config, below, isLearned: true)?.TokenBytes ?? 0;
+        return each * Math.Min(tokens, TraceCache.MostTokens);
+    }
 
     private static long CacheBytes(StageLoad load) => (load.IsCpu ? null : new GpuMemory(load).Cache([.. ActivePrompts(load)]))
         ?? ActivePrompts(load).Sum(prompt => ModelMemory.Samples(load.Config, prompt, load.Samples, load.MaxNewTokens));

@@ -23,6 +23,9 @@ internal sealed class ActiveSample(GenerationJob job, int index, DecoderConfig c
 
     public bool IsDone { get; set; }
 
+    /// <summary>Whether it has ended with a result, and was not abandoned.</summary>
+    public bool IsComplete { get; private set; }
+
     /// <summary>Tokens drawn so far.</summary>
     public int Count => _ids.Count;
 
@@ -56,6 +59,7 @@ internal sealed class ActiveSample(GenerationJob job, int index, DecoderConfig c
         if (finish is not { } reason)
             return;
         IsDone = true;
+        IsComplete = true;
         job.Finish(index, new SampledSequence([.. _ids], [.. _logProbs], reason, _seed, job.Policy.Version));
     }
 }

@@ -25,11 +25,18 @@ public sealed record SamplePrompt(int[] Prompt, IReadOnlyList<ulong> Seeds, Samp
 
     /// <summary>What stands before its tokens in the prefix cache; see <see cref="PrefixCache.SaltOf"/>.</summary>
     internal int[] Salt { get; init; } = [];
+
+    /// <summary>Whether a probe will read its sample, even if there is only one.</summary>
+    internal bool IsProbed { get; init; }
 }
 
 /// <summary>The model that a job samples from. Its weights do not change before the job has ended.</summary>
 /// <param name="MaxActive">The most sequences that may be in generation once the job has begun.</param>
-internal sealed record JobPolicy(DecoderModel Model, string Id = "", long Version = 0, int MaxActive = int.MaxValue);
+internal sealed record JobPolicy(DecoderModel Model, string Id = "", long Version = 0, int MaxActive = int.MaxValue)
+{
+    /// <summary>Whether its samples are for an update.</summary>
+    public bool IsLearning { get; init; }
+}
 
 /// <summary>The request to sample one prompt, and its results.</summary>
 public sealed class GenerationJob(SamplePrompt request, CancellationToken cancellation)

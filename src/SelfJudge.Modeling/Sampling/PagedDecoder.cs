@@ -29,6 +29,8 @@ internal sealed class PagedDecoder(DecoderModel model, Func<PrefixCache?>? prefi
 
     private long StateBlocks => (long)_stateBlocks * _reservations.Count;
 
+    private TraceRecorder Recorder => field ??= new(model, _cache);
+
     public void Seat(IReadOnlyList<ActiveSample[]> prompts)
     {
         foreach (var samples in prompts)
@@ -39,6 +41,8 @@ internal sealed class PagedDecoder(DecoderModel model, Func<PrefixCache?>? prefi
             _cache.ExpectedBlocks -= (long)_stateBlocks * samples.Length;
             foreach (var (sample, slot) in samples.Zip(_cache.Take(samples.Length)))
                 (sample.Slot, _reservations[sample]) = (slot, reservation);
+            if (DecodesAsItReads(samples[0].Length))
+                Recorder.Begin(samples);
         }
     }
 
@@ -52,7 +56,8 @@ internal sealed class PagedDecoder(DecoderModel model, Func<PrefixCache?>? prefi
 
     public Tensor Prefill(IReadOnlyList<ActiveSample[]> prompts, PackedBatch batch, int[]? rows)
     {
-        var hidden = model.Hidden(batch, _cache, [.. prompts.Select(samples => samples[0].Slot)], rows);
+        List<ActiveSample> firsts = [.. prompts.Select(samples => samples[0])];
+        var hidden = Recorder.Hidden(firsts, batch, [.. firsts.Select(sample => sample.Slot)], rows);
         foreach (var samples in prompts)
         {
             Keep(samples[0]);
@@ -67,7 +72,10 @@ internal sealed class PagedDecoder(DecoderModel model, Func<PrefixCache?>? prefi
         var values = Ops.Floats(Ops.ToHost(logits));
         for (var i = 0; i < prompts.Count; i++)
             foreach (var sample in prompts[i])
+            {
                 Draw(sample, values, i);
+                Recorder.Drawn(sample, logits, i);
+            }
     }
 
     public int Extend(IReadOnlyList<ActiveSample> samples, int most)
@@ -76,9 +84,13 @@ internal sealed class PagedDecoder(DecoderModel model, Func<PrefixCache?>? prefi
         for (var i = 0; i < samples.Count; i++)
             (tokens[i], slots[i], held[i]) = (samples[i].Last, samples[i].Slot, samples[i].Length - 1);
         using var scope = Ops.Scope();
-        var logits = Ops.Floats(Ops.ToHost(model.Logits(model.Hidden(PackedBatch.Next(tokens, held), _cache, slots))));
+        var logits = model.Logits(Recorder.Hidden(samples, PackedBatch.Next(tokens, held), slots));
+        var values = Ops.Floats(Ops.ToHost(logits));
         for (var i = 0; i < samples.Count; i++)
-            Draw(samples[i], logits, i);
+        {
+            Draw(samples[i], values, i);
+            Recorder.Drawn(samples[i], logits, i);
+        }
         return 1;
     }
 
@@ -87,6 +99,7 @@ internal sealed class PagedDecoder(DecoderModel model, Func<PrefixCache?>? prefi
         // A reply is read again, by its judge or in the next turn of its chat. Training's samples are read by other models.
         if (sample is { Count: > 1, Request.Watcher: not null } && DecodesAsItReads(sample.Length))
             Keep(sample);
+        Recorder.End(sample, DecodesAsItReads);
         _cache.GiveBack(sample.Slot);
         _reservations.Remove(sample, out var reservation);
         Need = new(Need.Blocks - reservation!.EndSample());

@@ -239,4 +239,8 @@ public sealed record AdapterRecipe
     [Setting("The projections to adapt, as in PEFT: names such as q_proj or self_attn.q_proj, all-linear, or a regular expression over "
         + "whole module names.")]
     public IReadOnlyList<string> Targets { get; init; } = ["q_proj", "v_proj"];
+
+    [Setting("The only layers to adapt, counted from 0, as PEFT's layers_to_transform; empty is all. "
+        + "Leaving out the lower layers makes training faster.", AtLeast = 0, AtMost = 1023)]
+    public IReadOnlyList<int> Layers { get; init; } = [];
 }

@@ -16,8 +16,7 @@ internal sealed class ProbeReader(IModelHost host, string model)
     // Nobody reads the reply. The states at the question's end sum the answer up.
     private const string Question = "Describe your tone.";
 
-    public ModelHost Host { get; } =
-        host as ModelHost ?? throw new NotSupportedException($"model host {host.Name} gives no hidden states, which a probe needs");
+    public ModelHost Host { get; } = Probed(host);
 
     public string Model => model;
 
@@ -61,6 +60,15 @@ internal sealed class ProbeReader(IModelHost host, string model)
 
     public async Task<IReadOnlyList<ReadPair>> ReadPairs(IReadOnlyList<PreferenceExample> pairs, bool isScored = false) =>
         [.. pairs.Zip(await Read(pairs, Features, isScored), (pair, both) => ReadPair.Of(pair, Features, both[0], both[1]))];
+
+    // From now on the host keeps what it computes while it samples, so that the probe need not read it again.
+    private static ModelHost Probed(IModelHost host)
+    {
+        var own = host as ModelHost
+            ?? throw new NotSupportedException($"model host {host.Name} gives no hidden states, which a probe needs");
+        own.Store.Traces?.IsProbed = true;
+        return own;
+    }
 
     // What the template writes from an answer's end to the beginning of the reply to the question: all that two answers have behind them.
     private IEnumerable<int> QuestionTurn()

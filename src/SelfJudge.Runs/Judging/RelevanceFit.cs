@@ -88,7 +88,11 @@ internal sealed class RelevanceFit(ProbeReader reader)
     private async Task<string[]> Sample(IReadOnlyList<Turn> prompt, int samples, CancellationToken cancellation)
     {
         var asked = new SamplePrompt(reader.Encoder.EncodePrompt(prompt, Sampling.MaxNewTokens),
-            [.. Enumerable.Range(0, samples).Select(i => Seeds.Derive(Seeds.Derive(1, prompt[^1].Content), i))], Sampling);
+            [.. Enumerable.Range(0, samples).Select(i => Seeds.Derive(Seeds.Derive(1, prompt[^1].Content), i))],
+                Sampling)
+        {
+            IsProbed = true,
+        };
         var sampled = await HostCalls.WithBackOff(reader.Host.Time, () => reader.Host.SampleAsync(reader.Model, asked, null, cancellation),
             cancellation);
         return Array.ConvertAll(sampled, sample => reader.Encoder.Tokenizer.Decode(sample.Ids));

@@ -293,7 +293,8 @@ public sealed class RunPlanner(Recipe recipe, TrainingData? data, PlanTarget tar
             dialogue == DialogueTemplate.Auto ? DialogueTemplate.World : DialogueTemplate.ByName(dialogue), MaxLength);
     }
 
-    private static DecoderConfig ConfigOf(Recipe recipe) => recipe.Model.Path is { } folder ? ModelFolder.ReadConfig(folder)
+    internal static DecoderConfig ConfigOf(Recipe recipe) =>
+        recipe.Model.Path is { } folder ? ModelFolder.ReadConfig(folder)
         : RunModels.Chain("plan", recipe, new RunFolder("."), null).Single().ToSource().Initial!.Config;
 
     private static bool IsOnPrompts(StageRecipe stage) => stage.Spec.IsRollout;

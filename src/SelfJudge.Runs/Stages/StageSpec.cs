@@ -68,7 +68,8 @@ internal static class StageSpec
         * ((double)recipe.PromptsAt(stage, step) / stage.Prompts);
 
     /// <summary>The shape of an adapter; null where there is none.</summary>
-    public static LoraConfig? ToLora(AdapterRecipe? adapter) => adapter is { } a ? new LoraConfig(a.R, a.Alpha, a.Targets) : null;
+    public static LoraConfig? ToLora(AdapterRecipe? adapter) => adapter is not { } a ? null
+        : new LoraConfig(a.R, a.Alpha, a.Targets) { Layers = a.Layers is [] ? null : [.. a.Layers.Distinct().Order()] };
 
     private static ScalarHead HeadOf(MethodSpec method) => method.Head switch
     {

@@ -40,6 +40,16 @@ public sealed class StateReadingsTests : IDisposable
     }
 
     [Fact]
+    public void Pooling_on_a_device_agrees_with_pooling_on_the_host()
+    {
+        using var scope = Ops.Scope();
+        var states = Ops.FromArray(TestModels.Randoms(6 * 20, 1), Ops.Cpu, 6, 20);
+        float[] Pooled(bool onDevice) => [.. MeanDirections.Of(states, [[0, 1, 4], [4]], onDevice).SelectMany(x => x)];
+
+        TestModels.AssertClose(Pooled(onDevice: false), Pooled(onDevice: true), 1e-6f);
+    }
+
+    [Fact]
     public async Task The_adapter_is_off()
     {
         await _host.LoadAsync("base", new ModelSource(TestData.Path("llama"), null, null, "plain"), default);

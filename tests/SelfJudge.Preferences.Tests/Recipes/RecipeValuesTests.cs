@@ -50,7 +50,7 @@ public sealed class RecipeValuesTests
             "stages.S.loss_weights.judge_prompt",
         "stages.S.optimizer.beta1", "stages.S.optimizer.beta2", "stages.S.optimizer.weight_decay", "stages.S.optimizer.clip_norm",
             "stages.S.optimizer.max_tokens_per_batch", "stages.S.optimizer.shards", "stages.S.optimizer.devices",
-        "stages.S.adapter.r", "stages.S.adapter.alpha",
+        "stages.S.adapter.r", "stages.S.adapter.alpha", "stages.S.adapter.layers",
         "stages.S.ppo.initial_kl", "stages.S.ppo.target_kl", "stages.S.ppo.kl_horizon", "stages.S.ppo.discount", "stages.S.ppo.lambda",
             "stages.S.ppo.clip_range", "stages.S.ppo.value_clip_range",
         "stages.S.ppo.value_coefficient", "stages.S.ppo.mini_batch", "stages.S.ppo.inner_epochs",

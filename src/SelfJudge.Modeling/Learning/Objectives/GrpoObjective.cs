@@ -51,7 +51,7 @@ public sealed record GrpoObjective(IReadOnlyList<IReadOnlyList<RewardedResponse>
     {
         var responses = BatchOf(batch);
         pass.Temperature = Temperature;
-        pass.Forward(responses.Batch);
+        pass.Forward(responses);
         var logProbs = pass.LogProbs(responses.Rows, responses.Targets);
         var at = 0;
         foreach (var i in batch)
@@ -71,7 +71,7 @@ public sealed record GrpoObjective(IReadOnlyList<IReadOnlyList<RewardedResponse>
         var responses = BatchOf(batch);
         pass.Temperature = Temperature;
         var reference = NeedsReference ? pass.Reference(responses) : null;
-        pass.Forward(responses.Batch);
+        pass.Forward(responses);
         var logProbs = pass.LogProbs(responses.Rows, responses.Targets);
         var byLogProb = new float[logProbs.Length];
         var at = 0;

@@ -46,7 +46,7 @@ public sealed record PreferenceObjective(IReadOnlyList<PreferencePair> Pairs, Pr
         var responses = new ResponseBatch([.. pairs.SelectMany(p => new[] { (p.Prompt, p.Chosen), (p.Prompt, p.Rejected) })],
             pass.SharesPrefixes);
         var reference = NeedsReference ? Known(pairs) ?? responses.Sums(pass.Reference(responses)) : new double[responses.Sequences];
-        pass.Forward(responses.Batch);
+        pass.Forward(responses);
         // The loss's slope needs the sums first.
         var policy = responses.Sums(pass.LogProbs(responses.Rows, responses.Targets));
         var slopes = new double[responses.Sequences];
