@@ -51,6 +51,11 @@ internal sealed class AlignCommand
         Description = "Hand the run to the cluster, by default the local one, print how to follow it, and exit.",
     };
 
+    private readonly Option<bool> _topLayers = new("--top-layers")
+    {
+        Description = "Adapt only the top quarter of the layers. Steps are faster, and the style is milder.",
+    };
+
     private readonly JudgeFormOption _form = new(hasProbe: true);
     private readonly FeedbackOptions _feedback = new();
     private readonly Option<ColumnPaths?> _columns = CommonOptions.Columns();
@@ -67,7 +72,7 @@ internal sealed class AlignCommand
             + "and keep the better model.")
         {
             own._model, own._data, own._prompts, own._time, own._form.Option, own._columns, own._recipe, own._settings, own._print,
-            own._output, own._detach,
+            own._output, own._detach, own._topLayers,
         };
         own._feedback.AddTo(command);
         command.Add(ThinkingOption.Create());
@@ -114,10 +119,13 @@ internal sealed class AlignCommand
                 .. CommonOptions.SettingsWith(parse.GetValue(_settings), parse.GetValue(_columns))];
         var overrides = new RecipeOverrides(settings);
         var continued = FindContinued(parse, overrides);
+        if (continued is not null && parse.GetValue(_topLayers))
+            throw new UserError("--top-layers: a continued run keeps its own layers, so leave this option out");
         var (recipe, data, shipped) = continued is null ? New(parse, cluster, files, settings)
             : Continue(parse, cluster, continued, files, settings);
         if (pairs.Count > 0 && data.Pairs.Count == 0)
             throw NoPairs();
+        recipe = parse.GetValue(_topLayers) ? AdapterLayers.AboveProbe(recipe) : recipe;
         var planner = new AlignPlanner(data, device, overrides) { ChoosesStages = shipped == "align-probe" };
         try
         {

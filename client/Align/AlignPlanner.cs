@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using SelfJudge.Answering;
 using SelfJudge.Answering.Graders;
+using SelfJudge.Client.Recipes;
 using SelfJudge.Client.Sessions;
 using SelfJudge.Client.Train;
 using SelfJudge.Modeling.Checkpoints;
@@ -48,14 +49,16 @@ internal sealed class AlignPlanner(TrainingData data, DeviceChoice device, Recip
         };
     }
 
-    /// <summary>The recipe with learning rates for its model's width.</summary>
+    /// <summary>The recipe with learning rates for its model's width and its adapted layers.</summary>
     public Recipe WithRates(Recipe recipe)
     {
-        var scale = Math.Min(1, TunedWidth / ModelFolder.ReadConfig(recipe.Model.Path!).HiddenSize);
+        var model = ModelFolder.ReadConfig(recipe.Model.Path!);
+        double Scale(StageRecipe stage) => Math.Min(1, TunedWidth / model.HiddenSize)
+            * AdapterLayers.RateFactor(recipe.AdapterOf(stage), model.NumHiddenLayers);
         return recipe with
         {
             Stages = [.. recipe.Stages.Select(s => settings.Touches(recipe, s.Name, "learning_rate") ? s
-                : s with { LearningRate = Math.Round(scale * s.LearningRate, 7) })],
+                : s with { LearningRate = Math.Round(Scale(s) * s.LearningRate, 7) })],
         };
     }
 
@@ -119,6 +122,7 @@ internal sealed class AlignPlanner(TrainingData data, DeviceChoice device, Recip
             || settings.Has("stages.*.adapter"))
             return (recipe, speeds);
         var jsft = AlignRecipes.Jsft(data.Pairs.Count) with { Optimizer = control.Optimizer };
+        jsft = jsft with { Adapter = jsft.Adapter! with { Layers = control.Adapter!.Layers } };
         jsft = WithRates(recipe with { Stages = [jsft] }).Stages[0];
         var step = speeds.Steps[control.Name] * jsft.JudgePairs / control.Prompts;
         return step * jsft.Steps > TimeBudget.ProbeControl * time.TotalSeconds ? (recipe, speeds)

@@ -40,6 +40,7 @@ internal static class RunRecipe
     public static (Recipe Recipe, FileTrainingData? Data) Checked(Recipe recipe, TextWriter output)
     {
         recipe = Resolve(recipe, isPlan: false);
+        AdapterLayers.Check(recipe);
         var folder = recipe.Model.Path;
         if (recipe.Evaluation is { Judge: { } judge } evaluation && JudgeRef.Parse(judge, recipe) is JudgeRef.Folder elsewhere)
         {
@@ -79,6 +80,7 @@ internal static class RunRecipe
     {
         data = FindData(data);
         var recipe = Resolve(Read(path, model, data, judgeTemplates ?? [], settings), isPlan: true);
+        AdapterLayers.Check(recipe);
         foreach (var used in JudgeFolders(recipe).Where(ModelFolder.HasTokenizer))
             _ = ModelFolder.ReadTokenizer(used, ModelFolder.ReadConfig(used));
         foreach (var used in JudgeFolders(recipe).Append(recipe.Model.Path).OfType<string>().Where(ModelFolder.HasTokenizer))

@@ -19,6 +19,33 @@ public sealed class AlignTests : IDisposable
         Assert.False(Directory.Exists(_folder["run"]));
     }
 
+    [Fact]
+    public async Task A_layer_that_the_model_lacks_is_refused_before_any_work()
+    {
+        var ended = await _folder.Client("align", "--model", TestData.Path("llama"), "--data", Pairs(), "--out", "run",
+            "--set", "stages.DPO.adapter.layers=[1,2]");
+
+        Assert.Contains("stages.DPO.adapter.layers: the model has no layer 2", ended.Errors);
+        Assert.False(Directory.Exists(_folder["run"]));
+    }
+
+    [Fact(Explicit = true)]
+    public async Task Only_the_top_layers_are_adapted_and_a_continued_run_keeps_them()
+    {
+        _folder.Write("few.jsonl", [.. File.ReadLines(_folder[Pairs()]).Take(30)]);
+        string[] sizes = [.. SmallRun.Set("stages.Self-Judge.steps=2", "sampling.max_new_tokens=6")];
+
+        await Succeed(["align", "--model", TestData.Path("llama"), "--data", "few.jsonl", "--top-layers",
+            "--out", "run", .. sizes]);
+        await Succeed("align", "--model", "run", "--prompts", "few.jsonl", "--out", "next");
+
+        var config = JsonNode.Parse(File.ReadAllText(_folder["run/adapter/adapter_config.json"]))!;
+        Assert.Equal("[1]", config["layers_to_transform"]!.ToJsonString());
+        var continued = File.ReadAllText(_folder["next/adapter/adapter_model.safetensors"]);
+        Assert.Contains(".layers.1.", continued);
+        Assert.DoesNotContain(".layers.0.", continued);
+    }
+
     // This tokenizer has a token for the space before Yes and No, so the space belongs to the question.
     [Fact]
     public async Task Data_inspect_shows_what_a_pointwise_judge_reads() => Assert.Matches(@"Go away\.</s>\s*All instructions kept\? \n",
