@@ -25,6 +25,7 @@ Benchmark[] benchmarks =
     new(EightBits.Name, "a published model in eight bits against float32 and llama.cpp", bench => EightBits.Measure(bench, modelFolder!)),
     new(SharedPasses.Name, "a training step that two cores compute together", _ => SharedPasses.Measure(modelFolder!)),
     new(WholeStep.Name, "a step of Self-Judge against transformers and PEFT", _ => WholeStep.Measure(modelFolder!, interpreter)),
+    new(ProbeStep.Name, "a step and the best of 8 with a probe", _ => ProbeStep.Measure(modelFolder!, interpreter)),
     new(ProbeLabels.Name, "a probe's accuracy by its number of labels", _ => ProbeLabels.Measure(modelFolder!, pairsFile!)),
     new(Load.Name, "memory and time to load a model of 1.7 billion parameters", Load.Measure),
     new(Families.Name, "models with a recurrent state against transformers and PEFT", bench => Families.Measure(bench, interpreter)),
@@ -36,8 +37,10 @@ Benchmark[] benchmarks =
     new(Soak.Name, "memory over a long run", _ => Soak.Measure(soakSteps)),
 ];
 
-string[] needingModel = [RealModel.Name, RealTypes.Name, EightBits.Name, SharedPasses.Name, WholeStep.Name, ProbeLabels.Name];
-string[] needingTransformers = [WholeStep.Name, Families.Name];
+string[] needingModel =
+    [RealModel.Name, RealTypes.Name, EightBits.Name, SharedPasses.Name, WholeStep.Name, ProbeStep.Name,
+        ProbeLabels.Name];
+string[] needingTransformers = [WholeStep.Name, ProbeStep.Name, Families.Name];
 var only = new Option<string[]>(
     "--only")
 {
@@ -61,7 +64,7 @@ steps.Validators.Add(result =>
 });
 var python = new Option<string>("--python")
 {
-    Description = $"The interpreter, with PyTorch, of {AgainstPyTorch.Name}, {WholeStep.Name}, {Families.Name} and {Gpu.Name}.",
+    Description = "The interpreter for the benchmarks against PyTorch.",
     DefaultValueFactory = _ => interpreter
 };
 var prompts = new Option<int>("--prompts")

@@ -1,5 +1,7 @@
+using SelfJudge.Modeling.Decoders;
 using SelfJudge.Modeling.Learning;
 using SelfJudge.Modeling.Tokenizers;
+using SelfJudge.Preferences.Probes;
 
 namespace SelfJudge.Bench.Measures;
 
@@ -27,6 +29,9 @@ internal sealed class TransformersProcess(PythonProcess process) : IDisposable
     /// <param name="targets">The projections that get an adapter of rank 8.</param>
     public Task Load(string folder, IReadOnlyList<string> targets) => process.Ask(new { work = "load", folder, targets });
 
+    public Task Load(string folder, LoraConfig lora) => process.Ask(
+        new { work = "load", folder, targets = lora.TargetModules, rank = lora.Rank, layers = lora.Layers });
+
     /// <summary>Seconds that it takes to sample exactly so many tokens after each prompt.</summary>
     public Task<double> Sample(IEnumerable<int[]> prompts, int tokens) => process.Seconds(new { work = "sample", prompts, tokens });
 
@@ -35,10 +40,22 @@ internal sealed class TransformersProcess(PythonProcess process) : IDisposable
         process.Seconds(new { work = "dpo", pairs = pairs.Select(pair => new[] { pair.Prompt, pair.Chosen, pair.Rejected }) });
 
     /// <summary>A Self-Judge step with a pointwise judge, on each prompt's best and worst sample.</summary>
-    public async Task<StepTimes> Step(IEnumerable<int[]> prompts, int samples, int tokens, EncodedQuestion question, int end)
+    public Task<StepTimes> Step(IEnumerable<int[]> prompts, int samples, int tokens, EncodedQuestion question,
+        int end) =>
+        Step(new { work = "step", prompts, samples, tokens, question = question.Ids, yes = question.Yes, no = question.No, end });
+
+    /// <summary>The same with a probe.</summary>
+    public Task<StepTimes> Step(IEnumerable<int[]> prompts, int samples, int tokens, ProbeHead head, int[] question,
+        int end)
     {
-        var took = await process.Ask(
-            new { work = "step", prompts, samples, tokens, question = question.Ids, yes = question.Yes, no = question.No, end });
+        var terms =
+            head.Features.Zip(head.Weights, (f, weights) => new { layer = f.Layer, pooling = $"{f.Pooling}", weights });
+        return Step(new { work = "step", prompts, samples, tokens, question, terms, end });
+    }
+
+    private async Task<StepTimes> Step(object work)
+    {
+        var took = await process.Ask(work);
         double Of(string part) => took.GetProperty(part).GetDouble();
         return new StepTimes(Of("sampling"), Of("judging"), Of("update"), took.GetProperty("sampled").GetInt32());
     }

@@ -1,4 +1,4 @@
-"""The other side of `bench --only step` and `--only families`: transformers and PEFT on a CPU, in float32.
+"""The other side of the benchmarks step, probe-step and families: transformers and PEFT on a CPU, in float32.
 
 Each line of the input names a piece of work in JSON, and gets one line as its answer.
 """
@@ -28,10 +28,12 @@ def make(shapes: str, family: str, folder: str) -> dict:
     return {}
 
 
-def load(folder: str, targets: list[str]) -> dict:
+def load(folder: str, targets: list[str], rank: int = 8, layers: list[int] | None = None) -> dict:
     global model, optimizer
     base = transformers.AutoModelForCausalLM.from_pretrained(folder, dtype=torch.float32, attn_implementation="sdpa")
-    model = peft.get_peft_model(base, peft.LoraConfig(r=8, lora_alpha=16, target_modules=targets, task_type="CAUSAL_LM")).eval()
+    lora = peft.LoraConfig(r=rank, lora_alpha=2 * rank, target_modules=targets, layers_to_transform=layers,
+                           task_type="CAUSAL_LM")
+    model = peft.get_peft_model(base, lora).eval()
     optimizer = torch.optim.AdamW([p for p in model.parameters() if p.requires_grad], lr=0)
     return {}
 
@@ -99,11 +101,32 @@ def grade(answered: list[tuple[Ids, Ids]], question: Ids, yes: int, no: int, end
     return grades, references
 
 
-def step(prompts: list[Ids], samples: int, tokens: int, question: Ids, yes: int, no: int, end: int) -> dict:
+def probe(answered: list[tuple[Ids, Ids]], question: Ids, terms: list[dict],
+          end: int) -> tuple[torch.Tensor, torch.Tensor]:
+    """The same for a probe, each of whose terms has a layer, a pooling and weights."""
+    asked = [prompt + answer + [end] * (answer[-1] != end) + question for prompt, answer in answered]
+    grades = torch.zeros(len(asked))
+    references = torch.empty(len(asked))
+    with torch.no_grad(), model.disable_adapter():
+        for batch in batches([len(ids) for ids in asked]):
+            ids = torch.nn.utils.rnn.pad_sequence([torch.tensor(asked[i]) for i in batch], batch_first=True)
+            read = model.get_base_model().model(input_ids=ids, use_cache=False, output_hidden_states=True)
+            references[batch] = log_probs(read.last_hidden_state, [answered[i] for i in batch])
+            for term in terms:
+                directions = torch.nn.functional.normalize(read.hidden_states[term["layer"]], dim=-1)
+                for i, scores in zip(batch, directions @ torch.tensor(term["weights"])):
+                    answer = scores[len(answered[i][0]):len(asked[i]) - len(question)]
+                    pooled = {"Mean": answer.mean(), "Last": answer[-1], "Question": scores[len(asked[i]) - 1]}
+                    grades[i] += pooled[term["pooling"]]
+    return grades, references
+
+
+def step(prompts: list[Ids], samples: int, tokens: int, end: int, **judge) -> dict:
     started = time.perf_counter()
     answers = generate(prompts, samples, tokens, end)
     sampled = time.perf_counter()
-    grades, references = grade([(prompts[i // samples], answer) for i, answer in enumerate(answers)], question, yes, no, end)
+    answered = [(prompts[i // samples], answer) for i, answer in enumerate(answers)]
+    grades, references = (probe if "terms" in judge else grade)(answered, end=end, **judge)
     judged = time.perf_counter()
     ends = [(i * samples + int(own.argmax()), i * samples + int(own.argmin())) for i, own in enumerate(grades.view(-1, samples))]
     update([(prompt, answers[best], answers[worst]) for prompt, (best, worst) in zip(prompts, ends)],
