@@ -1,6 +1,5 @@
 using System.CommandLine;
 using System.CommandLine.Invocation;
-using SelfJudge.CommandLine;
 
 namespace SelfJudge.Client.Reference;
 
@@ -46,9 +45,14 @@ internal sealed class GroupedHelp(IReadOnlyList<CommandGroup> groups) : Synchron
             output.WriteLine("\nCommands:");
         foreach (var inner in command.Subcommands.Where(inner => !inner.Hidden))
             List(output, inner);
-        output.WriteLine(command.Arguments.Count > 0 ? "\nArguments and options:" : "\nOptions:");
-        foreach (var row in ConsoleReference.ArgumentRows(command).Concat(ConsoleReference.OptionRows(command))
-            .Append(new(CommandLineProgram.Verbose.Name, "", CommandLineProgram.Verbose.Description, "")))
+        foreach (var group in OptionGroups.Of(command))
+            List(output, group);
+    }
+
+    private static void List(TextWriter output, OptionGroup group)
+    {
+        output.WriteLine($"\n{group.Title}:");
+        foreach (var row in group.Rows)
         {
             var byDefault = row.ByDefault switch
             {

@@ -45,7 +45,8 @@ public sealed partial class CommandsTests
         return output.ToString().ReplaceLineEndings("\n").Split('\n');
     }
 
-    [GeneratedRegex(@"(?:^selfjudge(?<silo>-silo)?|\| selfjudge|--project client --|--rm(?: --no-deps)? console) (?<rest>.*)")]
+    [GeneratedRegex(@"(?:^(?:bin/cuda/)?selfjudge(?<silo>-silo)?|\| selfjudge|"
+        + "--project client --|--rm(?: --no-deps)? console) (?<rest>.*)")]
     private static partial Regex Typed();
 
     [GeneratedRegex("\"(?<text>[^\"]*)\"|'(?<text>[^']*)'|(?<text>\\S+)")]
