@@ -39,7 +39,7 @@ internal static class OptionGroups
     [
         ("Input and output", "--columns --questions --answers --judgments --references --gamed --limit "
             + "--max-length --short --separator --json"),
-        ("Training", "--kl --recipe --set --print --jsft --lora --epochs"),
+        ("Training", "--kl --top-layers --recipe --set --print --jsft --lora --epochs"),
         ("Model", "--adapter --strength --strength-b --template --no-template --thinking"),
         ("Sampling", "--samples --max-new-tokens --temperature --top-p --top-k --min-p --seed --stop --json-schema "
             + "--frequency-penalty --presence-penalty --repetition-penalty --generation-config"),
