@@ -28,6 +28,14 @@ public sealed class FailuresTests(ServingSilo silo) : IClassFixture<ServingSilo>
 
     public void Dispose() => _log.Dispose();
 
+    [Fact]
+    public void A_missing_native_library_is_explained_also_from_a_static_constructor()
+    {
+        var missing = new DllNotFoundException("install it");
+        Assert.Equal("install it", Failures.Explain(missing));
+        Assert.Equal("install it", Failures.Explain(new TypeInitializationException("Script", missing)));
+    }
+
     [Theory]
     [InlineData(404, "GET", "/api/runs/unknown")]
     [InlineData(404, "GET", "/api/batches/batch_0123456789ab")]

@@ -46,6 +46,7 @@ internal static class Failures
     public static Failure Classify(Exception failure) => failure switch
     {
         PromptFailedException { InnerException: { } cause } => Classify(cause),
+        TypeInitializationException when failure.GetBaseException() is DllNotFoundException cause => Classify(cause),
         NotFoundException => new(FailureKind.NotFound),
         ForbiddenException => new(FailureKind.Forbidden),
         RegexMatchTimeoutException => new(FailureKind.Bug),
@@ -56,8 +57,8 @@ internal static class Failures
             or DeviceFailedException => new(FailureKind.Unavailable),
         UserError or RefusedException or RunFolderException or RecipeException or DataException or InvalidDataException
             or PromptTooLongException or BadHttpRequestException => new(FailureKind.Invalid),
-        IOException or UnauthorizedAccessException or SocketException or AuthenticationException =>
-            new(FailureKind.Environment),
+        IOException or UnauthorizedAccessException or SocketException or AuthenticationException
+            or DllNotFoundException => new(FailureKind.Environment),
         _ => new(FailureKind.Bug),
     };
 
@@ -66,8 +67,8 @@ internal static class Failures
     {
         if (Classify(failure).Kind == FailureKind.Bug)
             return null;
-        if (failure.GetBaseException() is StoreException store)
-            return store.Message;
+        if (failure.GetBaseException() is (StoreException or DllNotFoundException) and var cause)
+            return cause.Message;
         var message = failure.Message.Replace(" See InnerException", "", StringComparison.Ordinal);
         return failure is OrleansException or TimeoutException ? $"the cluster no longer answers: {message}" : message;
     }

@@ -7,7 +7,8 @@ namespace SelfJudge.Modeling.Native;
 public static class ElfVersionNeeds
 {
     private const uint SectionGnuVersionNeeds = 0x6ffffffe; // SHT_GNU_verneed
-    private const ushort FlagWeak = 0x2;                    // VER_FLG_WEAK
+    private const byte FlagWeak = 0x2;                      // VER_FLG_WEAK
+    private const int HashField = 0, FlagsField = 4, NameField = 8;
 
     /// <summary>
     /// Marks every requirement for <paramref name="version"/> as weak, so that the dynamic linker no longer refuses
@@ -16,11 +17,32 @@ public static class ElfVersionNeeds
     /// <exception cref="InvalidDataException">The bytes are not a 64-bit little-endian ELF file, or are truncated.</exception>
     public static int MakeWeak(Span<byte> elf, string version)
     {
+        var records = Find(elf, version);
+        foreach (var record in records)
+            elf[record + FlagsField] |= FlagWeak;
+        return records.Count;
+    }
+
+    /// <summary>Binds the symbols of one version to an older one, which the file must require too.</summary>
+    internal static void Lower(Span<byte> elf, string version, string older)
+    {
+        if (Find(elf, older) is not [var source, ..])
+            return;
+        foreach (var record in Find(elf, version))
+        {
+            elf.Slice(source + HashField, sizeof(uint)).CopyTo(elf[(record + HashField)..]);
+            elf.Slice(source + NameField, sizeof(uint)).CopyTo(elf[(record + NameField)..]);
+        }
+    }
+
+    // The offsets of the Vernaux records that name a version.
+    private static List<int> Find(Span<byte> elf, string version)
+    {
         if (elf.Length < 64 || !elf[..6].SequenceEqual<byte>([0x7f, (byte)'E', (byte)'L', (byte)'F', 2, 1]))
             throw new InvalidDataException("not a 64-bit little-endian ELF file");
         try
         {
-            return MakeWeakInSections(elf, Encoding.ASCII.GetBytes(version));
+            return FindInSections(elf, Encoding.ASCII.GetBytes(version));
         }
         catch (ArgumentOutOfRangeException)
         {
@@ -28,12 +50,12 @@ public static class ElfVersionNeeds
         }
     }
 
-    private static int MakeWeakInSections(Span<byte> elf, ReadOnlySpan<byte> version)
+    private static List<int> FindInSections(Span<byte> elf, ReadOnlySpan<byte> version)
     {
         var sectionTable = (int)BinaryPrimitives.ReadInt64LittleEndian(elf[0x28..]);
         int entrySize = BinaryPrimitives.ReadUInt16LittleEndian(elf[0x3A..]);
         int count = BinaryPrimitives.ReadUInt16LittleEndian(elf[0x3C..]);
-        var changed = 0;
+        var records = new List<int>();
         for (var i = 0; i < count; i++)
         {
             var section = elf[(sectionTable + i * entrySize)..];
@@ -42,32 +64,28 @@ public static class ElfVersionNeeds
             var needs = (int)BinaryPrimitives.ReadInt64LittleEndian(section[0x18..]);
             var linked = BinaryPrimitives.ReadInt32LittleEndian(section[0x28..]);
             var names = (int)BinaryPrimitives.ReadInt64LittleEndian(elf[(sectionTable + linked * entrySize + 0x18)..]);
-            changed += MakeWeakInNeeds(elf, needs, names, version);
+            records.AddRange(FindInNeeds(elf, needs, names, version));
         }
-        return changed;
+        return records;
     }
 
     // A list of Verneed records (one per library), each with a list of Vernaux records (one per version of it).
-    private static int MakeWeakInNeeds(Span<byte> elf, int need, int names, ReadOnlySpan<byte> version)
+    private static List<int> FindInNeeds(Span<byte> elf, int need, int names, ReadOnlySpan<byte> version)
     {
-        var changed = 0;
+        var records = new List<int>();
         while (true)
         {
             var auxiliary = need + BinaryPrimitives.ReadInt32LittleEndian(elf[(need + 8)..]);
             for (int left = BinaryPrimitives.ReadUInt16LittleEndian(elf[(need + 2)..]); left > 0; left--)
             {
-                var name = elf[(names + BinaryPrimitives.ReadInt32LittleEndian(elf[(auxiliary + 8)..]))..];
+                var name = elf[(names + BinaryPrimitives.ReadInt32LittleEndian(elf[(auxiliary + NameField)..]))..];
                 if (name.StartsWith(version) && name[version.Length] == 0)
-                {
-                    var flags = elf[(auxiliary + 4)..];
-                    BinaryPrimitives.WriteUInt16LittleEndian(flags, (ushort)(BinaryPrimitives.ReadUInt16LittleEndian(flags) | FlagWeak));
-                    changed++;
-                }
+                    records.Add(auxiliary);
                 auxiliary += BinaryPrimitives.ReadInt32LittleEndian(elf[(auxiliary + 12)..]);
             }
             var next = BinaryPrimitives.ReadInt32LittleEndian(elf[(need + 12)..]);
             if (next == 0)
-                return changed;
+                return records;
             need += next;
         }
     }

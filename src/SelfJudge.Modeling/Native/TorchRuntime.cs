@@ -5,15 +5,13 @@ using TorchSharp;
 namespace SelfJudge.Modeling.Native;
 
 /// <summary>
-/// Loads LibTorch before its first use. TorchSharp's native library names a version of libstdc++ (GCC 13's) that it
-/// does not use, so Debian 12, Ubuntu 22.04 and RHEL 9 refuse to load it. There, and only there, a copy with that one
-/// requirement marked weak is loaded in its place. Neither the package cache nor the system is touched.
+/// Loads LibTorch before its first use. TorchSharp's native library asks for GCC 13's libstdc++ though GCC 11's will
+/// do, so Debian 12, Ubuntu 22.04 and RHEL 9 refuse to load it. There, and only there, a copy that asks for less is
+/// loaded in its place. Neither the package cache nor the system is touched.
 /// </summary>
 public static class TorchRuntime
 {
     private const string TorchSharpLibrary = "libLibTorchSharp.so";
-    private const string CudaLibrary = "libtorch_cuda.so";
-    private const string HomebrewOpenMp = "/opt/homebrew/opt/libomp/lib/libomp.dylib";
     private const string UnusedVersion = "GLIBCXX_3.4.32";
 
     // In the order in which they need each other. The name of the OpenMP library carries a hash.
@@ -22,10 +20,10 @@ public static class TorchRuntime
     private static volatile bool _isLoaded;
 
     /// <summary>Whether LibTorch came with its CUDA libraries (<c>-p:TorchBackend=cuda</c>). Loads nothing.</summary>
-    public static bool IsCudaBuild { get; } = OperatingSystem.IsLinux() && File.Exists(Path.Combine(NativeFolder(), CudaLibrary));
+    public static bool IsCudaBuild { get; } = TorchPlatform.Current.Has("torch_cuda");
 
     /// <summary>Why LibTorch cannot be loaded on this machine, determined without loading it; null if no problem is known.</summary>
-    public static string? Problem => ProblemOf(OperatingSystem.IsMacOS(), RuntimeInformation.ProcessArchitecture, File.Exists);
+    public static string? Problem => TorchPlatform.Current.Problem;
 
     /// <summary>
     /// Loads LibTorch once; later calls do nothing. Every CPU worker has one intra-op thread: several workers over
@@ -55,18 +53,14 @@ public static class TorchRuntime
 #pragma warning restore RS0030
     }
 
-    internal static string? ProblemOf(bool isMac, Architecture processor, Predicate<string> exists) =>
-        processor != (isMac ? Architecture.Arm64 : Architecture.X64)
-            ? "TorchSharp has native libraries for Linux x64, Windows x64 and macOS arm64 only: use --cluster with a silo on one of these"
-        : isMac && !exists(HomebrewOpenMp) ? $"LibTorch needs {HomebrewOpenMp}: run 'brew install libomp'" : null;
-
     private static void Load()
     {
         if (Problem is { } problem)
             throw new DllNotFoundException(problem);
         NativeHeap.KeepFreed();
+        TorchPlatform.Current.LoadOpenMp();
         if (OperatingSystem.IsLinux())
-            LoadOnLinux(NativeFolder(), PatchFolder());
+            LoadOnLinux(TorchPlatform.Current.Folder, PatchFolder());
 #pragma warning disable RS0030 // For whoever computes outside of a model host; before any tensor is made.
         torch.set_num_threads(1);
 #pragma warning restore RS0030
@@ -81,10 +75,10 @@ public static class TorchRuntime
             return; // A CUDA or framework-specific layout: TorchSharp finds its own libraries.
         foreach (var pattern in Dependencies)
             foreach (var file in Directory.GetFiles(nativeFolder, pattern))
-                NativeLibrary.Load(file);
+                LoadLibrary(file);
         if (NativeLibrary.TryLoad(original, out _))
             return;
-        NativeLibrary.Load(PatchedCopy(original, patchFolder));
+        LoadLibrary(PatchedCopy(original, patchFolder));
     }
 
     /// <summary>
@@ -98,6 +92,8 @@ public static class TorchRuntime
         if (ElfVersionNeeds.MakeWeak(bytes, UnusedVersion) == 0)
             throw new DllNotFoundException(
                 $"{original} cannot be loaded, and a missing {UnusedVersion} is not the cause: run ldd on it to see what is missing");
+        // Only condition_variable::wait has this version. The older one differs only when its thread is cancelled.
+        ElfVersionNeeds.Lower(bytes, "GLIBCXX_3.4.30", "GLIBCXX_3.4.11");
         Directory.CreateDirectory(folder);
         var target = Path.Combine(folder, TorchSharpLibrary);
         if (File.Exists(target) && File.ReadAllBytes(target).AsSpan().SequenceEqual(bytes))
@@ -115,10 +111,20 @@ public static class TorchRuntime
         return target;
     }
 
-    // Beside the program where it is built for this platform alone, else where packages keep each platform's files.
-    private static string NativeFolder() => File.Exists(Path.Combine(AppContext.BaseDirectory, TorchSharpLibrary))
-        ? AppContext.BaseDirectory
-        : Path.Combine(AppContext.BaseDirectory, "runtimes", "linux-x64", "native");
+    private static void LoadLibrary(string file)
+    {
+        try
+        {
+            NativeLibrary.Load(file);
+        }
+        catch (DllNotFoundException e)
+        {
+            // The runtime's general advice comes first, and the linker's reason last.
+            var reason = e.Message.TrimEnd().Split('\n')[^1];
+            throw new DllNotFoundException("LibTorch cannot be loaded. It needs at least glibc 2.34 and GCC 11's "
+                + $"libstdc++, as in RHEL 9, Ubuntu 22.04 and Debian 12. The system says: {reason}");
+        }
+    }
 
     private static string PatchFolder() => OwnData.Folder($"torchsharp-{typeof(torch).Assembly.GetName().Version}");
 }

@@ -22,13 +22,18 @@ internal sealed unsafe class Script
     {
         TorchRuntime.EnsureLoaded();
         // The optimizer fuses operations after a few calls, which changes the last bits: a policy would differ from its equal reference.
-        SetOptimizing = (delegate* unmanaged<byte, void>)Export("_ZN5torch3jit24setGraphExecutorOptimizeEb");
+        SetOptimizing = (delegate* unmanaged<byte, void>)Export(
+            "_ZN5torch3jit24setGraphExecutorOptimizeEb", "?setGraphExecutorOptimize@jit@torch@@YAX_N@Z");
         // cuDNN's attention makes a plan for every new shape, and our batches rarely repeat one. Flash attention needs none.
-        if (Export("_ZN2at13globalContextEv") is not 0 and var context && Export("_ZN2at7Context14setSDPUseCuDNNEb") is not 0 and var set)
+        var context = Export("_ZN2at13globalContextEv", "?globalContext@at@@YAAEAVContext@1@XZ");
+        var set = Export("_ZN2at7Context14setSDPUseCuDNNEb", "?setSDPUseCuDNN@Context@at@@QEAAX_N@Z");
+        if (context != 0 && set != 0)
             ((delegate* unmanaged<nint, byte, void>)set)(((delegate* unmanaged<nint>)context)(), 0);
     }
 
     private Script(string source) => _unit = jit.compile(source);
+
+    public static bool IsOptimizerOff => SetOptimizing is not null;
 
     /// <summary>The functions of a source. Each source is compiled once in a process.</summary>
     public static Script Of(string source) => Compiled.GetOrAdd(source, _ => new(() => new Script(source))).Value;
@@ -55,6 +60,12 @@ internal sealed unsafe class Script
         return result;
     }
 
-    private static nint Export(string name) => NativeLibrary.TryLoad("libtorch_cpu", typeof(torch).Assembly, null, out var library)
-        && NativeLibrary.TryGetExport(library, name, out var address) ? address : 0;
+    // A C++ function, by the names that GCC and Microsoft's compiler give it.
+    private static nint Export(string gcc, string microsoft)
+    {
+        var name = OperatingSystem.IsWindows() ? microsoft : gcc;
+        var file = TorchPlatform.Current.FileName("torch_cpu");
+        return NativeLibrary.TryLoad(file, typeof(torch).Assembly, null, out var library)
+            && NativeLibrary.TryGetExport(library, name, out var address) ? address : 0;
+    }
 }

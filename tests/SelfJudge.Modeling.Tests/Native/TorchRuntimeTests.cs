@@ -1,4 +1,3 @@
-using System.Runtime.InteropServices;
 using SelfJudge.Modeling.Native;
 
 namespace SelfJudge.Modeling.Tests.Native;
@@ -20,15 +19,22 @@ public sealed class TorchRuntimeTests : IDisposable
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
-    [Theory]
-    [InlineData(false, Architecture.X64, false, null)]
-    [InlineData(true, Architecture.Arm64, true, null)]
-    [InlineData(true, Architecture.Arm64, false, "run 'brew install libomp'")]
-    [InlineData(false, Architecture.Arm64, true, "with a silo on one of these")]
-    [InlineData(true, Architecture.X64, true, "with a silo on one of these")]
-    public void A_machine_that_cannot_load_LibTorch_is_told_what_to_do(bool isMac, Architecture processor, bool hasOpenMp,
-        string? advice) =>
-        Assert.Equal(advice, TorchRuntime.ProblemOf(isMac, processor, _ => hasOpenMp)?[^(advice?.Length ?? 0)..]);
+    [Fact]
+    public void The_copy_no_longer_requires_GCC_12s_library()
+    {
+        var copy = File.ReadAllBytes(TorchRuntime.PatchedCopy(Library, _folder));
+        Assert.Equal(0, ElfVersionNeeds.MakeWeak(copy, "GLIBCXX_3.4.30"));
+        Assert.Equal(2, ElfVersionNeeds.MakeWeak(copy, "GLIBCXX_3.4.11"));
+    }
+
+    [Fact]
+    public void A_library_that_the_system_refuses_is_explained_in_one_line()
+    {
+        File.Copy(Library, Path.Combine(_folder, "libLibTorchSharp.so"));
+        File.WriteAllText(Path.Combine(_folder, "libc10.so"), "damaged");
+        Assert.Matches(@"\ALibTorch cannot be loaded.*glibc 2.34.*libc10.so: .+\z",
+            Assert.Throws<DllNotFoundException>(() => TorchRuntime.LoadOnLinux(_folder, _folder)).Message);
+    }
 
     [Fact]
     public void The_unused_version_is_required_once_and_becomes_weak_without_another_byte_changing()
