@@ -9,12 +9,26 @@ internal static class PastedCommand
     public const string Name = "selfjudge";
 
     /// <summary>This program with some arguments. After <c>dotnet run</c> it is not on the path, and is named by its file.</summary>
-    public static string Of(params string[] arguments) => string.Join(' ', arguments.Prepend(Program()).Select(Quoted));
+    public static string Of(params string[] arguments)
+    {
+        string[] words = [Program(Environment.ProcessPath!, Environment.GetEnvironmentVariable("PATH")), .. arguments];
+        return OperatingSystem.IsWindows() ? ForPowerShell(words) : ForPosix(words);
+    }
 
-    /// <summary>One word for a POSIX shell.</summary>
-    public static string Quoted(string word) => ShellWord.Of(word);
+    internal static string ForPosix(string[] words) => string.Join(' ', words.Select(ShellWord.ForPosix));
 
-    private static string Program() => Path.GetFileName(Environment.ProcessPath) != Name
-        || (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator).Any(f => File.Exists(Path.Combine(f, Name)))
-        ? Name : Environment.ProcessPath!;
+    // Without the call operator, a program's name in quotes is only a string.
+    internal static string ForPowerShell(string[] words)
+    {
+        var line = string.Join(' ', words.Select(ShellWord.ForPowerShell));
+        return line.StartsWith('\'') ? $"& {line}" : line;
+    }
+
+    internal static string Program(string process, string? searchPath)
+    {
+        var file = Path.GetFileName(process);
+        var isOnPath = (searchPath ?? "").Split(Path.PathSeparator, StringSplitOptions.RemoveEmptyEntries)
+            .Any(folder => File.Exists(Path.Combine(folder, file)));
+        return file is Name or $"{Name}.exe" && !isOnPath ? process : Name;
+    }
 }

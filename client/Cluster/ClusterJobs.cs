@@ -3,6 +3,7 @@ using SelfJudge.Answering;
 using SelfJudge.Client.Sessions;
 using SelfJudge.Client.Train;
 using SelfJudge.Hosting;
+using SelfJudge.Preferences.Data;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Runs.Folders;
 
@@ -69,7 +70,7 @@ internal sealed class ClusterJobs(ClusterAddress cluster, Action<string> say)
     {
         foreach (var folder in KnownRuns.Noted())
             if (RunAddress.Find(folder) is { ProcessId: RunAddress.Elsewhere } known && $"{known.Cluster}" == address)
-                File.Delete(folder.Address);
+                BusyFiles.Delete(folder.Address);
     }
 
     private async Task<List<RunStatus>> ActiveRuns(IGrainFactory grains) =>

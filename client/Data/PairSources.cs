@@ -72,7 +72,7 @@ internal static class PairSources
         var unnamed = Path.Combine(folder, Path.GetRandomFileName());
         AtomicFolder.WriteFile(unnamed, write);
         var path = Path.Combine(folder, $"{job}-{ModelFiles.HashOf(unnamed)[..12]}{ending}");
-        File.Move(unnamed, path, overwrite: true);
+        BusyFiles.Move(unnamed, path);
         return path;
     }
 }

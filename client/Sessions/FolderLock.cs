@@ -1,5 +1,6 @@
 using SelfJudge.Abstractions;
 using SelfJudge.Answering;
+using SelfJudge.Preferences.Data;
 using SelfJudge.Runs.Folders;
 
 namespace SelfJudge.Client.Sessions;
@@ -64,7 +65,7 @@ internal sealed class FolderLock : IDisposable
     {
         // Whoever deleted the folder has deleted this too.
         if (!_isHandedOver && File.Exists(_folder.Address))
-            File.Delete(_folder.Address);
+            BusyFiles.Delete(_folder.Address);
         _file.Dispose();
     }
 

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Text.Json;
 using SelfJudge.CommandLine;
 using SelfJudge.Modeling.Files;
+using SelfJudge.Preferences.Data;
 using SelfJudge.Preferences.Serialization;
 using SelfJudge.Runs.Folders;
 
@@ -32,7 +33,7 @@ internal sealed record RunAddress(string RunId, int ProcessId, ClusterAddress? C
             return null;
         try
         {
-            var address = JsonSerializer.Deserialize<RunAddress>(File.ReadAllText(folder.Address), Json);
+            var address = JsonSerializer.Deserialize<RunAddress>(BusyFiles.ReadAllText(folder.Address), Json);
             return address is { ProcessId: Elsewhere, Cluster: not null } or { ProcessId: not Elsewhere }
                 && (address.ProcessId == Elsewhere || IsAlive(address.ProcessId))
                 ? address with { Cluster = address.Cluster is { } cluster ? cluster with { Tls = address.Tls } : null, Tls = null } : null;

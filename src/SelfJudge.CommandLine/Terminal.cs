@@ -73,7 +73,8 @@ public static class Terminal
                 return;
             try
             {
-                _inner.Write(_isVisible ? VisibleText.Of(value) : value);
+                // Libraries end their lines as the system does, and Windows' carriage return would be spelled out.
+                _inner.Write(_isVisible ? VisibleText.Of(value.Replace(Environment.NewLine, "\n")) : value);
             }
             catch (IOException) when (_isTerminal)
             {

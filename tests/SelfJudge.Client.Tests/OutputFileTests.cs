@@ -22,6 +22,7 @@ public sealed class OutputFileTests : IDisposable
     [Fact]
     public void What_is_no_file_is_refused_before_any_work()
     {
+        Needs.Posix("/dev/null");
         Assert.Equal($"--out {_folder.Path} is a folder: name a file", Refusal(() => OutputFile.Check(_folder.Path)));
         var missing = _folder.In("none/out.jsonl");
         Assert.Equal($"--out {missing} cannot be written: there is no folder {_folder.In("none")}",
@@ -35,6 +36,7 @@ public sealed class OutputFileTests : IDisposable
     [Fact]
     public void An_input_is_not_written_over_by_whatever_link_it_is_named()
     {
+        Needs.SymbolicLinks();
         var input = _folder.In("in.jsonl");
         File.WriteAllText(input, "x");
         File.CreateSymbolicLink(_folder.In("link"), input);

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using SelfJudge.Grains.Runs;
 using SelfJudge.Hosting.Access;
 using SelfJudge.Tests.Shared;
@@ -38,8 +39,8 @@ public sealed class AccessTokensTests : IDisposable
     [Fact]
     public void Tokens_that_everybody_can_read_are_refused()
     {
-        if (OperatingSystem.IsWindows())
-            return; // its files have no such modes
+        Needs.Posix("file modes");
+        Debug.Assert(!OperatingSystem.IsWindows()); // for the platform analyzer
         Open($"ann look {Token}");
         File.SetUnixFileMode(_folder.In("tokens"), UnixFileMode.UserRead | UnixFileMode.OtherRead);
         Assert.StartsWith($"{_folder.In("tokens")} holds tokens, and everybody on this machine can read it",

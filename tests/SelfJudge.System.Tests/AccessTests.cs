@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 using SelfJudge.SystemTests.Processes;
@@ -64,8 +65,8 @@ public sealed class AccessTests : IDisposable
     [Fact]
     public async Task A_secret_that_others_can_use_is_refused()
     {
-        if (OperatingSystem.IsWindows())
-            return; // its files have no such modes
+        Needs.Posix("file modes");
+        Debug.Assert(!OperatingSystem.IsWindows()); // for the platform analyzer
         var file = _folder["selfjudge/secret"];
         Assert.NotEqual(0, (await Ours("--primary", "127.0.0.1:1", "--silo-port", "0", "--storage", "/dev/null/no")).ExitCode);
         Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(file));
@@ -81,6 +82,7 @@ public sealed class AccessTests : IDisposable
     [Fact(Explicit = true)]
     public async Task A_caller_names_nothing_outside_of_the_roots()
     {
+        Needs.SymbolicLinks();
         Directory.CreateDirectory(_folder["runs"]);
         Directory.CreateSymbolicLink(_folder["runs/out"], _others.Path);
         await using var silo = await Silo.Start(_folder, "--runs-root", "runs", "--models-root", TestData.Path("llama"));

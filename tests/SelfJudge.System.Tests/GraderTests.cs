@@ -77,6 +77,7 @@ public sealed class GraderTests : IDisposable
     [InlineData("--teacher", 15)]
     public async Task A_run_whose_grader_died_goes_on_to_the_same_weights_and_asks_for_nothing_again(string option, int requests)
     {
+        Needs.Posix("the program python3");
         _folder.Write("count.py", [Counting]);
         string[] options = [option, "python3 count.py", .. option == "--teacher" ? ["--labels", "15"] : Array.Empty<string>(),
             .. SmallRun.Set("stages.0.steps=6", "stages.0.checkpoint_every=3", "evaluation.prompts=4", "deterministic=true")];

@@ -145,6 +145,7 @@ public sealed class LocalClusterTests : IAsyncDisposable
     // A process that has ended stays listed until its parent has looked at it.
     private static bool IsRunning(int process)
     {
+        Needs.Linux("/proc");
         try
         {
             return !File.ReadAllText($"/proc/{process}/status").Contains("(zombie)", StringComparison.Ordinal);

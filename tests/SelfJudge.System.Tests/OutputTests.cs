@@ -18,6 +18,7 @@ public sealed class OutputTests : IDisposable
         var ids = _folder.Write("ids.jsonl", "[229, 131, 177]");
         string[] command = ["detokenize", "--model", TestData.Path("llama"), "--in", ids];
         Assert.Equal("\"\u202e\"\n", (await _folder.Client(command)).Output);
+        Needs.Linux("the options of 'script'");
         if (!File.Exists("/usr/bin/script"))
             Assert.Skip("needs 'script', which makes a terminal");
         var shown = await ConsoleProcess.Run("/usr/bin/script", _folder.Path, "-qec",

@@ -1,4 +1,5 @@
 using SelfJudge.SystemTests.Processes;
+using SelfJudge.Tests.Shared;
 
 namespace SelfJudge.SystemTests;
 
@@ -122,6 +123,7 @@ public sealed class RunFoldersTests(UninterruptedRun uninterrupted) : IDisposabl
     [Fact]
     public async Task A_result_is_not_written_over_what_is_read_or_over_what_is_something_else()
     {
+        Needs.SymbolicLinks();
         var run = await uninterrupted.Folder;
         // One line without its end looks like a line that a crash has cut.
         var prompts = _folder["prompts.jsonl"];

@@ -80,7 +80,7 @@ internal sealed partial class PromptFile(string path, string name, ColumnPaths? 
             await using (var copy = File.Create(file))
                 await stream.CopyToAsync(copy, cancellation).WaitAsync(cancellation);
             var kept = file + (Ending().Match(name) is { Success: true } ending ? ending.Value : EndingOf(file, columns is not null));
-            File.Move(file, kept);
+            BusyFiles.Move(file, kept);
             return new PromptFile(kept, name, columns) { Temporary = folder };
         }
         catch

@@ -31,6 +31,9 @@ internal sealed class GraderProcess : IDisposable
         start.StandardInputEncoding = start.StandardOutputEncoding = start.StandardErrorEncoding = new UTF8Encoding(false);
         // Python would otherwise hold its answer back until it has some kilobytes.
         start.Environment["PYTHONUNBUFFERED"] = "1";
+        // On Windows it would read our UTF-8 in the system's code page, and grade other text than we sent.
+        if (OperatingSystem.IsWindows())
+            start.Environment["PYTHONIOENCODING"] = "utf-8";
         try
         {
             _process = Process.Start(start)!;

@@ -129,8 +129,8 @@ def accepted(function, offered):
 
 def main():
     # The function keeps its prints, and those of its libraries, but they go to the error stream.
-    requests = os.fdopen(os.dup(0))
-    answers = os.fdopen(os.dup(1), "w")
+    requests = os.fdopen(os.dup(0), encoding="utf-8")
+    answers = os.fdopen(os.dup(1), "w", encoding="utf-8")
     os.dup2(os.open(os.devnull, os.O_RDONLY), 0)
     os.dup2(2, 1)
     sys.dont_write_bytecode = True  # cached code can outlive an edit within the same second

@@ -54,7 +54,11 @@ internal static class DataSelection
     private static string Link(string root, IReadOnlyList<string> files, string parent, bool isRelative)
     {
         var listed = string.Join('\n', files.Prepend(isRelative ? "" : root));
-        var folder = Path.Combine(parent, Convert.ToHexStringLower(XxHash64.Hash(Encoding.UTF8.GetBytes(listed))));
+        var key = listed;
+        // Hard links and copies, which Windows may get, would keep the old rows of a file that the user has replaced.
+        if (OperatingSystem.IsWindows() && !isRelative)
+            key += string.Concat(files.Select(name => $"\n{File.GetLastWriteTimeUtc(Path.Combine(root, name)):O}"));
+        var folder = Path.Combine(parent, Convert.ToHexStringLower(XxHash64.Hash(Encoding.UTF8.GetBytes(key))));
         if (Directory.Exists(folder))
             return folder;
         Directory.CreateDirectory(parent);

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using SelfJudge.Modeling.Files;
+using SelfJudge.Preferences.Data;
 
 namespace SelfJudge.Answering.Hub;
 
@@ -121,7 +122,7 @@ internal sealed class HubSnapshot(HubSettings settings, HubRepository repository
             await _hub.Download(_commit, file, partial);
             partial.Flush(flushToDisk: true);
         }
-        File.Move($"{blob}.incomplete", blob);
+        BusyFiles.Move($"{blob}.incomplete", blob);
     }
 
     private async Task Link(HubFile file)

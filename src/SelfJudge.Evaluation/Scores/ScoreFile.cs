@@ -55,7 +55,7 @@ internal static class ScoreFile
                 total = total.Over(count);
                 await file.WriteLineAsync(JsonSerializer.Serialize(new { Mean = total, Rows = count }, JsonStyle.SnakeCase));
             }
-            File.Move(temporary, output, overwrite: true);
+            BusyFiles.Move(temporary, output);
         }
         finally
         {

@@ -3,6 +3,7 @@ using SelfJudge.Answering;
 using SelfJudge.CommandLine;
 using SelfJudge.Modeling.Files;
 using SelfJudge.Modeling.Tensors;
+using SelfJudge.Preferences.Data;
 using SelfJudge.Preferences.Serialization;
 using SelfJudge.Runs.Folders;
 
@@ -91,7 +92,7 @@ internal static class LocalCluster
         {
             try
             {
-                return IsUp ? JsonSerializer.Deserialize<LocalClusterState>(File.ReadAllText(StateFile), Json) : null;
+                return IsUp ? Read<LocalClusterState>(StateFile) : null;
             }
             catch (FileNotFoundException)
             {
@@ -100,8 +101,7 @@ internal static class LocalCluster
         }
     }
 
-    public static KeptCluster Kept =>
-        File.Exists(KeptFile) ? JsonSerializer.Deserialize<KeptCluster>(File.ReadAllText(KeptFile), Json)! : new KeptCluster();
+    public static KeptCluster Kept => File.Exists(KeptFile) ? Read<KeptCluster>(KeptFile) : new KeptCluster();
 
     public static bool IsToStop => File.Exists(StopFile);
 
@@ -136,8 +136,8 @@ internal static class LocalCluster
         }
         if (held is null)
             throw new UserError("the local cluster is up already: 'cluster status' shows it, and 'cluster down' stops it");
-        File.Delete(StateFile);
-        File.Delete(StopFile);
+        BusyFiles.Delete(StateFile);
+        BusyFiles.Delete(StopFile);
         Directory.CreateDirectory(Logs);
         Directory.CreateDirectory(Requests);
         _ = TakeRequests();
@@ -181,10 +181,12 @@ internal static class LocalCluster
     public static List<LocalSilo> TakeRequests()
     {
         var files = Directory.GetFiles(Requests, "*.json").Where(file => !AtomicFolder.IsTemporary(file)).ToList();
-        var silos = files.ConvertAll(file => JsonSerializer.Deserialize<LocalSilo>(File.ReadAllText(file), Json)!);
-        files.ForEach(File.Delete);
+        var silos = files.ConvertAll(Read<LocalSilo>);
+        files.ForEach(BusyFiles.Delete);
         return silos;
     }
+
+    private static T Read<T>(string file) => JsonSerializer.Deserialize<T>(BusyFiles.ReadAllText(file), Json)!;
 
     private static FileStream? TryLock()
     {

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using SelfJudge.Preferences.Data;
 
 namespace SelfJudge.Modeling.Files;
 
@@ -28,13 +29,13 @@ public static class AtomicFolder
             if (Directory.Exists(folder))
             {
                 var replaced = temporary + "-replaced";
-                Directory.Move(folder, replaced);
-                Directory.Move(temporary, folder);
+                BusyFiles.MoveFolder(folder, replaced);
+                BusyFiles.MoveFolder(temporary, folder);
                 Directory.Delete(replaced, recursive: true);
             }
             else
             {
-                Directory.Move(temporary, folder);
+                BusyFiles.MoveFolder(temporary, folder);
             }
             Sync(parent);
         }
@@ -64,7 +65,7 @@ public static class AtomicFolder
                 write(file);
                 file.Flush(flushToDisk: true);
             }
-            File.Move(temporary, path, overwrite: true);
+            BusyFiles.Move(temporary, path);
         }
         catch
         {
@@ -92,7 +93,7 @@ public static class AtomicFolder
         var removed = Path.Combine(Path.GetDirectoryName(Path.GetFullPath(folder))!, TemporaryPrefix + Path.GetRandomFileName());
         try
         {
-            Directory.Move(folder, removed);
+            BusyFiles.MoveFolder(folder, removed);
         }
         catch (DirectoryNotFoundException)
         {
@@ -121,8 +122,15 @@ public static class AtomicFolder
 
     private static void SyncFile(string path)
     {
-        using var file = new FileStream(path, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite, bufferSize: 0);
-        file.Flush(flushToDisk: true);
+        try
+        {
+            using var file = File.OpenHandle(path, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite);
+            RandomAccess.FlushToDisk(file);
+        }
+        catch (IOException e) when (BusyFiles.IsRefusal(e))
+        {
+            // Windows only: a hard link to a file that is being read under its other name. We wrote nothing to it.
+        }
     }
 
     // A rename is durable once the folder that holds it is. .NET has no call for that; on Windows the rename itself is.

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Text.Json;
+using SelfJudge.Preferences.Data;
 
 namespace SelfJudge.Runs.Folders;
 
@@ -14,7 +15,7 @@ public sealed record RunHolder(bool IsCluster, Uri? Pages)
             return null;
         try
         {
-            var address = JsonElement.Parse(File.ReadAllText(folder.Address));
+            var address = JsonElement.Parse(BusyFiles.ReadAllText(folder.Address));
             var id = address.GetProperty("process_id").GetInt32();
             using var process = id == 0 ? null : Process.GetProcessById(id);
             return new RunHolder(process is null, Uri.TryCreate($"{address.GetProperty("dashboard")}", UriKind.Absolute, out var pages)

@@ -5,6 +5,7 @@ using System.Text.Json.Serialization.Metadata;
 using Parquet;
 using Parquet.Serialization;
 using SelfJudge.Modeling.Files;
+using SelfJudge.Preferences.Data;
 using SelfJudge.Runs.Folders;
 
 namespace SelfJudge.Runs.Logs;
@@ -79,8 +80,8 @@ public sealed class TripletLog : IDisposable
             await ParquetSerializer.SerializeAsync(rows, file, new ParquetOptions { RowGroupSize = RowsOfGroup });
             file.Flush(flushToDisk: true);
         }
-        File.Move(temporary, folder.Triplets, overwrite: true);
-        File.Delete(folder.TripletJournal);
+        BusyFiles.Move(temporary, folder.Triplets);
+        BusyFiles.Delete(folder.TripletJournal);
     }
 
     /// <summary>Reads every row of a finished run, in training order; empty if the run has none.</summary>

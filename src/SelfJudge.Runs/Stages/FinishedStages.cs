@@ -2,6 +2,7 @@ using System.Text.Json;
 using SelfJudge.Abstractions;
 using SelfJudge.Modeling.Checkpoints;
 using SelfJudge.Modeling.Files;
+using SelfJudge.Preferences.Data;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Preferences.Serialization;
 using SelfJudge.Runs.Folders;
@@ -24,7 +25,7 @@ internal static class FinishedStages
         List<StageSummary?>? finished;
         try
         {
-            finished = JsonSerializer.Deserialize<List<StageSummary?>>(File.ReadAllText(folder.StageResults), Json);
+            finished = JsonSerializer.Deserialize<List<StageSummary?>>(BusyFiles.ReadAllText(folder.StageResults), Json);
         }
         catch (JsonException e)
         {

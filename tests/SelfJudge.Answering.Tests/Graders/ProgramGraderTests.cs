@@ -117,6 +117,7 @@ public sealed class ProgramGraderTests : IDisposable
     [Fact]
     public async Task With_ids_no_surplus_line_shifts_the_scores()
     {
+        Needs.Posix("sh");
         const string Script = """
             while read -r line; do
               echo "$last"; echo '{"scores": [-1]}'; echo thinking
@@ -136,8 +137,12 @@ public sealed class ProgramGraderTests : IDisposable
         Assert.EndsWith("it was grading the row with the prompt 'Grüß mich.'", await grader.Failure("""{"bonus": "soon"}"""));
     }
 
-    private RegisteredGrader Program(string script, double timeout = 120) =>
-        Asking.Open(new GraderRecipe { Program = $"echo >> starts; {script}", Directory = _folder.Path, Timeout = timeout });
+    private RegisteredGrader Program(string script, double timeout = 120)
+    {
+        Needs.Posix("sh");
+        var program = $"echo >> starts; {script}";
+        return Asking.Open(new GraderRecipe { Program = program, Directory = _folder.Path, Timeout = timeout });
+    }
 
     private RegisteredGrader Function(string name)
     {

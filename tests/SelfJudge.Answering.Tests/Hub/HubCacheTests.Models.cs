@@ -40,6 +40,7 @@ public sealed partial class HubCacheTests
     [InlineData(false)]
     public async Task Missing_files_and_blobs_are_fetched_whoever_filled_the_cache(bool isOurs)
     {
+        Needs.SymbolicLinks();
         var folder = await Model("org/llama");
         if (!isOurs)
             Directory.Delete(_folder.In("hub/models--org--llama/selfjudge"), recursive: true);

@@ -30,12 +30,14 @@ public sealed partial class HubCacheTests : IAsyncLifetime
     [Fact]
     public async Task A_model_is_downloaded_once_and_the_token_goes_to_the_hub_alone()
     {
+        Needs.SymbolicLinks();
         _hub.Files["org/llama/README.md"] = _hub.Files["org/llama/pytorch_model.bin"] = "hello\n"u8.ToArray();
         var folder = await Model("org/llama", withWeights: false);
         Assert.Equal(_folder.In($"hub/models--org--llama/snapshots/{HubServer.Commit}"), folder);
         Assert.Equal(HubServer.Commit, File.ReadAllText(_folder.In("hub/models--org--llama/refs/main")));
         // By git hash-object.
-        Assert.Equal("../../blobs/ce013625030ba8dba906f756967f9e9ca394464a", new FileInfo(Path.Combine(folder, "README.md")).LinkTarget);
+        Assert.Equal(Path.Combine("..", "..", "blobs", "ce013625030ba8dba906f756967f9e9ca394464a"),
+            new FileInfo(Path.Combine(folder, "README.md")).LinkTarget);
         Assert.Empty(Directory.GetFiles(folder, "*.safetensors"));
 
         Assert.Equal([folder, folder], await Task.WhenAll(Model("org/llama"), Model("org/llama")));

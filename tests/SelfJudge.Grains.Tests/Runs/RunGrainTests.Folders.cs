@@ -13,6 +13,7 @@ public sealed partial class RunGrainTests
     [Fact]
     public async Task A_run_that_is_being_executed_is_followed_by_the_same_request_and_no_other()
     {
+        Needs.SymbolicLinks();
         await using var cluster = await GrainCluster.Start();
         var gate = new Gate();
         cluster.Host.OnStep = version => version == 1 ? gate.Pass() : Task.CompletedTask;

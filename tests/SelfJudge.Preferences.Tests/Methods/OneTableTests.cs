@@ -13,7 +13,8 @@ public sealed partial class OneTableTests
             root = Path.GetDirectoryName(root)!;
         var sources = new[] { "src", "client", "silo", "bench" }.SelectMany(f =>
             Directory.EnumerateFiles(Path.Combine(root, f), "*.cs", SearchOption.AllDirectories))
-            .Select(f => Path.GetRelativePath(root, f)).Where(f => !f.Contains("/obj/") && !f.Contains("/bin/")).ToList();
+            .Select(f => Path.GetRelativePath(root, f).Replace('\\', '/'))
+            .Where(f => !f.Contains("/obj/") && !f.Contains("/bin/")).ToList();
         Assert.True(sources.Count > 200);
         Assert.Matches(Named(), "stage.Method == StageMethod.Sft");
         Assert.DoesNotContain(sources, f => Named().IsMatch(File.ReadAllText(Path.Combine(root, f))));

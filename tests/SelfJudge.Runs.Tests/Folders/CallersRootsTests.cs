@@ -12,6 +12,7 @@ public sealed class CallersRootsTests : IDisposable
 
     public CallersRootsTests()
     {
+        Needs.SymbolicLinks();
         foreach (var folder in new[] { "runs/old/final", "models/tiny", "runs2", "elsewhere/model" })
             Directory.CreateDirectory(_folder.In(folder));
         File.WriteAllText(_folder.In("elsewhere/data.jsonl"), "");

@@ -40,6 +40,7 @@ public sealed class RunFolderTests
     [Fact]
     public void Runs_of_one_name_in_two_places_are_two_and_a_run_reached_by_a_link_is_itself()
     {
+        Needs.SymbolicLinks();
         using var temporary = new TemporaryFolder();
         Directory.CreateDirectory(temporary.In("a/smoke"));
         Directory.CreateDirectory(temporary.In("b/smoke"));
@@ -63,6 +64,7 @@ public sealed class RunFolderTests
     [Fact]
     public void Links_that_go_round_in_circles_are_an_error()
     {
+        Needs.SymbolicLinks();
         using var temporary = new TemporaryFolder();
         Directory.CreateSymbolicLink(temporary.In("a"), temporary.In("b"));
         Directory.CreateSymbolicLink(temporary.In("b"), temporary.In("a"));

@@ -2,6 +2,7 @@ using System.ComponentModel;
 using System.Diagnostics;
 using System.Runtime.InteropServices;
 using System.Text;
+using SelfJudge.Tests.Shared;
 
 namespace SelfJudge.SystemTests.Processes;
 
@@ -17,7 +18,9 @@ internal sealed record Ended(int ExitCode, string Output, string Errors, TimeSpa
 /// <summary>A process of ours: what it prints is kept, every wait for it has a limit, and it never outlives its owner.</summary>
 internal sealed class ConsoleProcess : IAsyncDisposable
 {
-    private const int HangUpSignal = 1, InterruptSignal = 2, TerminateSignal = 15, ContinueSignal = 18, StopSignal = 19;
+    private const int HangUpSignal = 1, InterruptSignal = 2, TerminateSignal = 15;
+    private static readonly int ContinueSignal = OperatingSystem.IsMacOS() ? 19 : 18;
+    private static readonly int StopSignal = OperatingSystem.IsMacOS() ? 17 : 19;
     // A process that hangs; one that a busy machine slows down does not take so long.
     public static readonly TimeSpan Limit = TimeSpan.FromMinutes(10);
     private static readonly TimeSpan PollPeriod = TimeSpan.FromMilliseconds(2), SamplePeriod = TimeSpan.FromMilliseconds(20);
@@ -60,6 +63,10 @@ internal sealed class ConsoleProcess : IAsyncDisposable
     public static ConsoleProcess Start(string program, string folder, params IEnumerable<string> arguments)
     {
         var isManaged = program.EndsWith(".dll", StringComparison.Ordinal);
+        if (!isManaged && program != Programs.DotNet)
+            Needs.Posix($"the program {program}");
+        if (arguments.Any(argument => argument.StartsWith("XDG_DATA_HOME=", StringComparison.Ordinal)))
+            Needs.Linux("XDG_DATA_HOME");
         return new ConsoleProcess(new ProcessStartInfo(isManaged ? Programs.DotNet : program,
             isManaged ? ["exec", program, .. arguments] : arguments)
         {
@@ -133,18 +140,18 @@ internal sealed class ConsoleProcess : IAsyncDisposable
     }
 
     /// <summary>Asks the process to end, as an operator or an orchestrator does.</summary>
-    public void Terminate() => Assert.Equal(0, Signal(Id, TerminateSignal));
+    public void Terminate() => Send(TerminateSignal);
 
     /// <summary>Ctrl-C.</summary>
-    public void Interrupt() => Assert.Equal(0, Signal(Id, InterruptSignal));
+    public void Interrupt() => Send(InterruptSignal);
 
     /// <summary>What a closed terminal sends.</summary>
-    public void HangUp() => Assert.Equal(0, Signal(Id, HangUpSignal));
+    public void HangUp() => Send(HangUpSignal);
 
     /// <summary>Holds the process still, as a machine does that is out of memory or moved elsewhere, until <see cref="Thaw"/>.</summary>
-    public void Freeze() => Assert.Equal(0, Signal(Id, StopSignal));
+    public void Freeze() => Send(StopSignal);
 
-    public void Thaw() => Assert.Equal(0, Signal(Id, ContinueSignal));
+    public void Thaw() => Send(ContinueSignal);
 
     public async ValueTask DisposeAsync()
     {
@@ -152,6 +159,12 @@ internal sealed class ConsoleProcess : IAsyncDisposable
             _process.Kill();
         await _ended.WaitAsync(Limit);
         _process.Dispose();
+    }
+
+    private void Send(int signal)
+    {
+        Needs.Posix("signals");
+        Assert.Equal(0, Signal(Id, signal));
     }
 
     private Ended Now() => new(_process.HasExited ? _process.ExitCode : -1, Output, Errors, _clock.Elapsed, ProcessorTime);

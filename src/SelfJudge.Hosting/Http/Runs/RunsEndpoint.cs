@@ -5,6 +5,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using SelfJudge.Abstractions;
+using SelfJudge.Answering;
 using SelfJudge.Grains.Runs;
 using SelfJudge.Hosting.Access;
 using SelfJudge.Preferences.Recipes;
@@ -93,7 +94,8 @@ internal static partial class RunsEndpoint
     {
         var folder = (await runs.Find(run)).Folder;
         if (!runs.TakesRuns || File.Exists(folder.Result) || RunHolder.Of(folder) is { IsCluster: false })
-            throw new RunFolderException($"run {run} cannot be resumed here; try: selfjudge resume {folder.Path}");
+            throw new RunFolderException(
+                $"run {run} cannot be resumed here; try: selfjudge resume {ShellWord.Of(folder.Path)}");
         var recipe = RecipeFile.Render(RecipeFile.LoadOfRun(folder.Recipe));
         return await Begin(new NewRun(recipe, folder.Path), CallerOf(context), runs.Grains!, audit);
     }
@@ -102,7 +104,8 @@ internal static partial class RunsEndpoint
     {
         var (found, caller) = (await runs.Find(run), CallerOf(context));
         if (runs.Grains is not { } grains || found.Status.State == RunState.Created)
-            throw new NotFoundException($"run {run} is not executed here; try: selfjudge cancel {found.Folder.Path}");
+            throw new NotFoundException(
+                $"run {run} is not executed here; try: selfjudge cancel {ShellWord.Of(found.Folder.Path)}");
         if (caller.Role < AccessRole.Administer && !await grains.GetGrain<ICallerGrain>(caller.Name).Has(found.Status.RunId))
             throw new ForbiddenException($"{caller.Name} has no run {run} under way; who may administer cancels those of others");
         await grains.GetGrain<IRunGrain>(found.Status.RunId).Cancel();
