@@ -13,8 +13,8 @@ public sealed class BusyFilesTests : IDisposable
     [Fact]
     public void Refusals_are_waited_out_and_other_errors_are_not()
     {
-        var sharingViolation = new IOException("in use", unchecked((int)0x80070020));
-        Queue<Exception> errors = new([new UnauthorizedAccessException(), sharingViolation, new FileNotFoundException()]);
+        var inUse = new IOException("in use", unchecked((int)0x80070020));
+        Queue<Exception> errors = new([new UnauthorizedAccessException(), inUse, new FileNotFoundException()]);
         Assert.Throws<FileNotFoundException>(() => BusyFiles.Repeat("a", () => throw errors.Dequeue(), _ => { }));
     }
 

@@ -59,7 +59,8 @@ public static class RecipeFile
         Read(() => YamlReader.Read(yaml, line => $"{name}:{line}"), name, [], ofRun: true);
 
     /// <summary>Writes the recipe with every key that applies to its stages' methods.</summary>
-    public static string Render(Recipe recipe) => Serializer.Serialize(Plain(recipe, null)!);
+    public static string Render(Recipe recipe) =>
+        Serializer.Serialize(Plain(recipe, null)!).Replace(Environment.NewLine, "\n", StringComparison.Ordinal);
 
     /// <summary>Writes only the required keys and those that differ from their defaults. Keys added by a later version do not change the
     /// output unless they are used.</summary>

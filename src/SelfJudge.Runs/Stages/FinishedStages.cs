@@ -25,7 +25,8 @@ internal static class FinishedStages
         List<StageSummary?>? finished;
         try
         {
-            finished = JsonSerializer.Deserialize<List<StageSummary?>>(BusyFiles.ReadAllText(folder.StageResults), Json);
+            var text = BusyFiles.ReadAllText(folder.StageResults);
+            finished = JsonSerializer.Deserialize<List<StageSummary?>>(text, Json);
         }
         catch (JsonException e)
         {

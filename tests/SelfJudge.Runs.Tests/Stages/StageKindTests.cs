@@ -98,7 +98,7 @@ public sealed partial class StageKindTests : IDisposable
         Assert.Equal(isOnPolicy ? 0 : 1, figures["policy/staleness"]);
         Assert.Equal(isOnPolicy ? new TripletCounts(4, 2, 2, 0, 1) : new TripletCounts(4, 4, 0, 0, 1), training.Progress.Triplets);
         await training.Finish();
-        Assert.Equal(isOnPolicy ? 2 : 4, File.ReadLines(Run.TripletJournal).Count());
+        Assert.Equal(isOnPolicy ? 2 : 4, LinesOf(Run.TripletJournal));
         Assert.Equal(2, File.ReadLines(Path.Combine(Run.Path, "last-step.jsonl")).Count());
     }
 
@@ -119,7 +119,7 @@ public sealed partial class StageKindTests : IDisposable
         Assert.Equal(Rounded(loss, 4), Rounded(figures.TryGetValue("loss", out var was) ? was : null, 4));
         Assert.Equal(new TripletCounts(Prompts, trained, 0, 0, 0), training.Progress.Triplets);
         await training.Durable;
-        Assert.Equal(trained, File.ReadLines(Run.TripletJournal).Count());
+        Assert.Equal(trained, LinesOf(Run.TripletJournal));
 
         static double? Rounded(double? value, int digits) => value is { } v ? Math.Round(v, digits) : null;
     }
@@ -136,7 +136,7 @@ public sealed partial class StageKindTests : IDisposable
         Assert.True(figures["loss/response"] > 0);
         Assert.Equal(1, figures["rewards/mean"], 12); // of 0, 1 and 2
         await training.Finish();
-        Assert.Equal(Prompts * Samples, File.ReadLines(Run.Samples).Count());
+        Assert.Equal(Prompts * Samples, LinesOf(Run.Samples));
     }
 
     [Fact]
@@ -168,7 +168,7 @@ public sealed partial class StageKindTests : IDisposable
         Assert.Equal(1, version);
         Assert.DoesNotContain("loss", (await step).Keys);
         await training.Finish();
-        Assert.Equal(2 * Prompts * Samples, File.ReadLines(Run.Samples).Count());
+        Assert.Equal(2 * Prompts * Samples, LinesOf(Run.Samples));
         Assert.False(File.Exists(Path.Combine(Run.Path, "last-step.jsonl")));
     }
 
@@ -186,7 +186,7 @@ public sealed partial class StageKindTests : IDisposable
         await training.StepOnData();
         Assert.Equal((2L, true), (training.PolicyVersion, training.IsDone));
         await training.Finish();
-        Assert.Equal(2 * Prompts * Samples, File.ReadLines(Run.Samples).Count());
+        Assert.Equal(2 * Prompts * Samples, LinesOf(Run.Samples));
     }
 
     [Theory]
@@ -318,5 +318,12 @@ public sealed partial class StageKindTests : IDisposable
             });
         }
         return batches;
+    }
+
+    // The stage still has the log open, so Windows refuses File.ReadLines.
+    private static int LinesOf(string log)
+    {
+        using var reader = new StreamReader(File.Open(log, FileMode.Open, FileAccess.Read, FileShare.ReadWrite));
+        return reader.ReadToEnd().Count(character => character == '\n');
     }
 }

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text;
 using SelfJudge.Modeling.Decoders;
 using SelfJudge.Modeling.Files;
+using SelfJudge.Preferences.Data;
 
 namespace SelfJudge.Modeling.Checkpoints;
 
@@ -83,7 +84,7 @@ public sealed class CheckpointStore(string folder, int keep)
         while (!TryWrite(PathOf(state.RunStep), file => CheckpointFile.Write(file, state, snapshot)));
         foreach (var (step, path) in Steps().SkipLast(keep))
             if (step < state.RunStep && step != selected && File.Exists(path))
-                File.Delete(path);
+                BusyFiles.Delete(path);
     }
 
     /// <summary>The snapshot of a step.</summary>
