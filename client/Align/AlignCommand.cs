@@ -126,7 +126,11 @@ internal sealed class AlignCommand
         if (pairs.Count > 0 && data.Pairs.Count == 0)
             throw NoPairs();
         recipe = parse.GetValue(_topLayers) ? AdapterLayers.AboveProbe(recipe) : recipe;
-        var planner = new AlignPlanner(data, device, overrides) { ChoosesStages = shipped == "align-probe" };
+        var planner = new AlignPlanner(data, device, overrides)
+        {
+            ChoosesStages = shipped == "align-probe",
+            ChoosesSizes = shipped is not null && recipe.Rules.SizesForCard,
+        };
         try
         {
             recipe = shipped is null ? recipe : planner.WithRates(recipe);

@@ -28,6 +28,11 @@ internal sealed class AlignPlanner(TrainingData data, DeviceChoice device, Recip
     /// <summary>Whether it may leave out the control, and add JSFT.</summary>
     public bool ChoosesStages { get; init; }
 
+    /// <summary>Whether it may enlarge batches and steps for a GPU.</summary>
+    public bool ChoosesSizes { get; init; }
+
+    private bool Enlarges => ChoosesSizes && !_target.IsCpu;
+
     /// <summary>The recipe without the work that its labels or its distance would make pointless.</summary>
     public Recipe ForLabels(Recipe recipe)
     {
@@ -62,19 +67,28 @@ internal sealed class AlignPlanner(TrainingData data, DeviceChoice device, Recip
         };
     }
 
-    /// <summary>The recipe with gradient checkpointing in the stages that need it to fit into a CPU's memory.</summary>
+    /// <summary>The recipe with batches for the device's memory, and gradient checkpointing where needed.</summary>
     /// <exception cref="UserError">A stage does not fit even then.</exception>
     public async Task<Recipe> WithinMemory(Recipe recipe, CancellationToken cancellation)
+    {
+        recipe = await Shrunk(recipe, cancellation);
+        return Enlarges ? await Card(cancellation).WithLargerBatches(recipe) : recipe;
+    }
+
+    private async Task<Recipe> Shrunk(Recipe recipe, CancellationToken cancellation)
     {
         var tight = (await Memory(recipe, cancellation)).Stages.Where(s => s.Fits == false).Select(s => s.Name).ToList();
         if (tight.Count == 0)
             return recipe;
         static StageRecipe Saving(StageRecipe stage) => stage with { Optimizer = stage.Optimizer with { GradientCheckpointing = true } };
         recipe = recipe with { Stages = [.. recipe.Stages.Select(s => tight.Contains(s.Name) ? Saving(s) : s)] };
+        recipe = _target.IsCpu ? recipe : await Card(cancellation).WithFewerSequences(recipe);
         var plan = await Memory(recipe, cancellation);
         return plan.Stages.FirstOrDefault(s => s.Fits == false) is not { } stage ? recipe : throw new UserError(
-            $"stage {stage.Name} needs {stage.DeviceBytes / 1e9:0.0} GB, and this machine has {plan.Memory / 1e9:0.0}: try "
-            + "a quantized or smaller model, or --set model.max_length=512; 'plan --recipe align' shows where the memory goes");
+            $"stage {stage.Name} needs {stage.DeviceBytes / 1e9:0.0} GB, and {RunPreflight.NameOf(_target)} has "
+            + $"{plan.Memory / 1e9:0.0}: try a {(_target.IsCpu ? "quantized or " : "")}smaller model, "
+            + (!_target.IsCpu && _target.FrozenBytes > 2 ? "--dtype bfloat16, " : "")
+            + "or --set model.max_length=512; 'plan --recipe align' shows where the memory goes");
     }
 
     /// <summary>Measures this machine, and sizes the recipe for what is left of the time.</summary>
@@ -86,8 +100,15 @@ internal sealed class AlignPlanner(TrainingData data, DeviceChoice device, Recip
         var speeds = await RunSpeeds.Measure(recipe, data, _target.Host, TimingShare * time, cancellation);
         (recipe, speeds) = WithJsft(recipe, speeds, time);
         speeds = await WithGraders(recipe, speeds, cancellation);
-        var budget = new TimeBudget(speeds, data.HeldOutPairs.Count, data.HeldOutPrompts.Count, settings) { Pairs = data.Pairs.Count };
+        var budget = Budget(speeds);
         recipe = budget.Fit(recipe, time, spent.Elapsed);
+        if (Enlarges)
+        {
+            // JSFT may have been added since the memory was planned.
+            recipe = await Shrunk(recipe, cancellation);
+            (recipe, speeds) = await Card(cancellation).WithLargerSteps(recipe, speeds, data.PromptCount);
+            budget = Budget(speeds);
+        }
         var planned = Duration.Text(budget.Seconds(recipe));
         Notes.Say($"plan for {Duration.Text(time.TotalSeconds)} at most; it takes about {planned}:");
         foreach (var part in budget.Parts(recipe))
@@ -129,7 +150,11 @@ internal sealed class AlignPlanner(TrainingData data, DeviceChoice device, Recip
             : (AlignRecipes.After(jsft, recipe), speeds with { Steps = speeds.Steps.Append(new(jsft.Name, step)).ToDictionary() });
     }
 
-    // A lack of memory on a GPU shows when its speed is measured.
+    private TimeBudget Budget(RunSpeeds speeds) =>
+        new(speeds, data.HeldOutPairs.Count, data.HeldOutPrompts.Count, settings) { Pairs = data.Pairs.Count };
+
+    private CardSizes Card(CancellationToken cancellation) => new(settings, recipe => Memory(recipe, cancellation));
+
     private Task<RunPlan> Memory(Recipe recipe, CancellationToken cancellation) =>
         new RunPlanner(recipe, data, _target).Plan(dryRun: false, _ => { }, cancellation);
 }

@@ -80,5 +80,8 @@ internal readonly record struct RevisionRules(int Number)
     /// <summary>A probe has rules for any script that give way to its labels, and is measured as a whole.</summary>
     public bool ReviewsProbe => Number >= Revisions.Fifth;
 
+    /// <summary>On a GPU, <c>align</c> makes larger batches and steps, and fewer checkpoints.</summary>
+    public bool SizesForCard => Number >= Revisions.Fifth;
+
     public bool IsEarlierThan(RevisionRules other) => Number < other.Number;
 }
