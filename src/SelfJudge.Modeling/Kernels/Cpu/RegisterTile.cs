@@ -68,6 +68,7 @@ internal static unsafe partial class RegisterTile
 
     /// <param name="rows">1 to <see cref="MaxRows"/>.</param>
     /// <param name="strips">1 to <see cref="MaxStrips"/>.</param>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static void Multiply(int rows, int strips, TileOperands* operands)
     {
         if (!Fma.IsSupported) // Arm, and x64 before AVX2
