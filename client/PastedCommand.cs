@@ -27,8 +27,9 @@ internal static class PastedCommand
     internal static string Program(string process, string? searchPath)
     {
         var file = Path.GetFileName(process);
+        string[] launchers = [file, $"{Name}.cmd"]; // on Windows, a .NET tool is started by a script
         var isOnPath = (searchPath ?? "").Split(Path.PathSeparator, StringSplitOptions.RemoveEmptyEntries)
-            .Any(folder => File.Exists(Path.Combine(folder, file)));
+            .Any(folder => launchers.Any(launcher => File.Exists(Path.Combine(folder, launcher))));
         return file is Name or $"{Name}.exe" && !isOnPath ? process : Name;
     }
 }

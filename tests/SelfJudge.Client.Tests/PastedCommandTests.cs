@@ -38,12 +38,13 @@ public sealed class PastedCommandTests
     }
 
     [Theory]
-    [InlineData("selfjudge")]
-    [InlineData("selfjudge.exe")]
-    public void The_program_is_named_by_its_file_unless_it_is_on_the_path(string name)
+    [InlineData("selfjudge", "selfjudge")]
+    [InlineData("selfjudge.exe", "selfjudge.exe")]
+    [InlineData("selfjudge.exe", "selfjudge.cmd")]
+    public void The_program_is_named_by_its_file_unless_it_is_on_the_path(string name, string launcher)
     {
         using var folder = new TemporaryFolder();
-        File.WriteAllText(folder.In(name), "");
+        File.WriteAllText(folder.In(launcher), "");
         Assert.Equal("selfjudge", PastedCommand.Program(folder.In(name), folder.Path));
         Assert.Equal(folder.In(name), PastedCommand.Program(folder.In(name), folder.In("other")));
     }
