@@ -88,7 +88,13 @@ public sealed class HostedJudgeTests : HttpMessageHandler
     [InlineData(1.2, 1, true, 400)]
     [InlineData(0.05, 2, true, 400)]
     [InlineData(20, 3, false, 80)]
-    public async Task A_job_keeps_the_allowed_rate(double period, int burst, bool namesWait, int requests)
+    [InlineData(0.005, 2, true, 12_000)]
+    [InlineData(0.021, 1, true, 3000)]
+    [InlineData(0.021, 1, true, 3000, 2)]
+    [InlineData(0.05, 3, true, 1200, 1)]
+    [InlineData(0.3, 1, true, 200, 2)]
+    public async Task A_job_keeps_the_allowed_rate(double period, int burst, bool namesWait, int requests,
+        int places = 8)
     {
         double left = burst, at = 0;
         _answer = _ =>
@@ -100,16 +106,25 @@ public sealed class HostedJudgeTests : HttpMessageHandler
             left--;
             return (200, Verdict);
         };
-        using var client = new HostedClient(Endpoint, null, _time, this);
-        var begun = 0;
-        await Clocked(() => Task.WhenAll(Enumerable.Range(0, Endpoint.Requests).Select(async worker =>
-        {
-            while (begun++ < requests)
-                Assert.Equal(HostedFailure.None, (await client.Post(new Uri(Endpoint.Address), "{}", default)).Failure);
-            return worker;
-        })));
+        await PostAll(requests, places);
+        TestContext.Current.TestOutputHelper!.WriteLine($"share {(requests - burst) * period / Now:0.00}");
         Assert.InRange((requests - burst) * period / Now, 0.8, 1);
         Assert.InRange(_asked.Count, requests, 1.3 * requests + 200);
+    }
+
+    [Theory]
+    [InlineData(1, 50, 60)]
+    [InlineData(60, 300, 5)]
+    public async Task A_job_uses_a_quota_that_is_renewed_all_at_once(int seconds, int quota, int renewals)
+    {
+        var used = new int[10 * renewals];
+        _answer = _ =>
+        {
+            _retryAfter = Math.Ceiling(seconds - Now % seconds);
+            return ++used[(int)(Now / seconds)] > quota ? (429, "slower") : (200, Verdict);
+        };
+        await PostAll(quota * (renewals + 1), Endpoint.Requests);
+        Assert.InRange(renewals * seconds / Now, 0.8, 1);
     }
 
     [Theory]
@@ -173,6 +188,18 @@ public sealed class HostedJudgeTests : HttpMessageHandler
             Content = new StringContent(body.Replace('\'', '"')),
             Headers = { RetryAfter = _retryAfter > 0 ? new(TimeSpan.FromSeconds(_retryAfter.Value)) : null },
         };
+    }
+
+    private async Task PostAll(int requests, int places)
+    {
+        using var client = new HostedClient(Endpoint with { Requests = places }, null, _time, this);
+        var begun = 0;
+        await Clocked(() => Task.WhenAll(Enumerable.Range(0, places).Select(async worker =>
+        {
+            while (begun++ < requests)
+                Assert.Equal(HostedFailure.None, (await client.Post(new Uri(Endpoint.Address), "{}", default)).Failure);
+            return worker;
+        })));
     }
 
     private ChatEndpoint Open(JudgeEndpoint? endpoint = null) => ChatEndpoint.Open(endpoint ?? Endpoint, _time, this);

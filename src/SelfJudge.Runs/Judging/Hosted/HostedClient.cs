@@ -39,7 +39,7 @@ internal sealed class HostedClient : IDisposable
         _key = key;
         _time = time;
         _places = new SemaphoreSlim(endpoint.Requests);
-        _pace = new RequestPace(time);
+        _pace = new RequestPace(time, endpoint.Requests);
         _http = new HttpClient(connections ?? Connections, disposeHandler: false)
         {
             Timeout = Timeout.InfiniteTimeSpan,
@@ -105,12 +105,12 @@ internal sealed class HostedClient : IDisposable
 
     private async ValueTask<HostedReply> Attempt(Uri address, string body, CancellationToken cancellation)
     {
-        await _pace.WaitForTurn(cancellation);
+        var turn = await _pace.WaitForTurn(cancellation);
         try
         {
             var reply = await _timeout.ExecuteAsync(stop => Send(address, body, stop), cancellation);
             if (reply.IsRateLimit)
-                _pace.Refused();
+                _pace.Refused(turn);
             if (reply.Failure is HostedFailure.None or HostedFailure.OfPrompt)
             {
                 _hasAnswered = true;
