@@ -66,7 +66,7 @@ internal sealed class RunExecution(string runId, RunRequest request, Recipe reci
 
     private bool IsToEnd => IsCancelRequested || IsAbandoned;
 
-    private IReadOnlyList<JudgeKind> Kinds => [.. Judges.Kinds.Where(kind => kind is not GraderKind), Graders];
+    private IReadOnlyList<JudgeKind> Kinds => Judges.KindsOfRun(Graders, _folder.Grades);
 
     private ITrainerGrain Trainer => grains.GetGrain<ITrainerGrain>(runId);
 

@@ -51,8 +51,8 @@ internal sealed class StepPrompts(string runId, Recipe recipe, StageRecipe stage
             Turns = data.PromptOf(stage, step, index),
             PolicyHost = host.Name,
             PolicyModel = stage.Spec.IsOnPolicy ? host.Policy : host.Initial,
-            JudgeHost = host.Name,
-            JudgeModel = JudgeOn(host),
+            JudgeHost = Judging(host).Name,
+            JudgeModel = JudgeOn(Judging(host)),
             JudgeTemplates = recipe.TemplatesOf(stage),
             Samples = stage.Samples,
             Sampling = recipe.Sampling with { MaxNewTokens = recipe.Batch?.MaxNewTokens ?? recipe.Sampling.MaxNewTokens },
@@ -73,6 +73,10 @@ internal sealed class StepPrompts(string runId, Recipe recipe, StageRecipe stage
 
         string JudgeOn(StageHost host) => scoring.IsByReference ? host.Initial : host.Feedback;
     }
+
+    // Only the trainer's host asks an endpoint. It can store the verdicts, and all requests keep one pace.
+    private StageHost Judging(StageHost sampling) =>
+        recipe.JudgeOf(stage) is JudgeRef.Endpoint ? opening.Host : sampling;
 
     // Plays a prompt again if its silo died. The same seeds give the same samples, and the trainer drops duplicates. A repeated prompt
     // joins no cohort, because the rest of its batch may be done.

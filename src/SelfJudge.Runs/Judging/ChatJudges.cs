@@ -55,6 +55,14 @@ public sealed class ChatJudges(IEnumerable<JudgeKind> registered)
         }
     }
 
+    /// <summary>The kinds as one run has them: with its graders, and endpoints that keep their verdicts.</summary>
+    internal IReadOnlyList<JudgeKind> KindsOfRun(GraderKind graders, string file) =>
+    [
+        .. Kinds.Where(kind => kind is not GraderKind)
+            .Select(kind => kind is EndpointKind ? new EndpointKind(new GraderScoreLog(file)) : kind),
+        graders,
+    ];
+
     /// <summary>Has an open endpoint keep its verdicts in a run's file, so that a resumed run does not pay again.</summary>
     internal void KeepVerdicts(JudgeSource source, string file)
     {

@@ -1,17 +1,19 @@
 using SelfJudge.Preferences.Judging;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Preferences.Templates;
+using SelfJudge.Runs.Graders;
 
 namespace SelfJudge.Runs.Judging;
 
 /// <summary>A chat model behind an OpenAI-compatible address.</summary>
-internal sealed class EndpointKind : JudgeKind
+/// <param name="log">Where verdicts are stored and looked up, if they are a run's.</param>
+internal sealed class EndpointKind(GraderScoreLog? log = null) : JudgeKind
 {
     public override string Name => JudgeRef.Endpoint.Word;
 
     public override JudgeAbilities Abilities => new JudgeRef.Endpoint(new JudgeEndpoint()).Abilities;
 
-    public override IJudge Open(JudgeRef judge) => new PairwiseJudge(ChatEndpoint.Judge(EndpointOf(judge)));
+    public override IJudge Open(JudgeRef judge) => new PairwiseJudge(ChatEndpoint.Judge(EndpointOf(judge), log));
 
     public override async Task Check(JudgeRef judge, IReadOnlyList<Turn> prompt)
     {

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text.RegularExpressions;
 using SelfJudge.Abstractions;
 using SelfJudge.Modeling.Hosting;
+using SelfJudge.Preferences.Recipes;
 using SelfJudge.Runs.Folders;
 using SelfJudge.Runs.Judging;
 using SelfJudge.Runs.Models;
@@ -37,7 +38,8 @@ internal sealed partial record StageReplica(string Policy, string Initial, strin
     {
         var recipe = RequestedRecipes.Of(run);
         var stage = recipe.Stages.Single(s => s.Name == stageName);
-        chats.Open(feedback, recipe.JudgeOf(stage));
+        if (recipe.JudgeOf(stage) is not JudgeRef.Endpoint and var judge)
+            chats.Open(feedback, judge);
         var spec = StageSpec.Continuing(id, recipe, stage, initial);
         if (stage.Spec.IsOnPolicy || stage.Optimizer.Shards > 1)
             await host.ReplicateAsync(spec, CancellationToken.None);
