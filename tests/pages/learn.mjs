@@ -27,7 +27,9 @@ try {
   const download = async what => (await (await fetch(`${page.url()}/${what}`)).text()).trim().split("\n").map(JSON.parse);
   const answers = (await download("results")).map(row => row.answer.trim());
   assert.equal(answers.length, 5);
-  for (const pair of await download("pairs")) assert.ok(answers.includes(pair.chosen[0].content.trim()));
+  const pairs = await download("pairs");
+  assert.ok(pairs.length > 0);
+  for (const pair of pairs) assert.ok(answers.includes(pair.chosen[0].content.trim()));
 
   await follow("Follow a prompt");
   await look("learned-prompts", "#answers");

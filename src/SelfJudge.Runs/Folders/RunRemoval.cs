@@ -25,7 +25,7 @@ public sealed class RunRemoval
                 + (holder.IsCluster ? $"; if its cluster no longer executes it, remove {run.Address}" : ""));
         if (keepsResult && !File.Exists(run.Result))
             throw new RunFolderException($"run {run.Name} has no result yet, and could not be resumed once pruned: finish or delete it");
-        _run = run;
+        _run = new RunFolder(Path.TrimEndingDirectorySeparator(run.Path));
         _paths = [.. WorkingFiles().Concat(keepsResult ? EarlierModels() : Results()).Where(Path.Exists)];
         CheckUnused(keepsResult);
     }
@@ -78,7 +78,8 @@ public sealed class RunRemoval
         foreach (var (other, recipe) in KnownRuns.Around(_run))
         {
             var isUnfinished = !File.Exists(other.Result);
-            var waits = !keepsResult && recipe.Continues?.Run == _run.Path && !File.Exists(other.Lineage);
+            var waits = !keepsResult && !File.Exists(other.Lineage) && recipe.Continues is { Run: var earlier }
+                && RunId.RealPath(earlier) == RunId.RealPath(_run.Path);
             var last = recipe.Stages[^1];
             var standsOnStart = recipe.AdapterOf(last) is not null && recipe.BaseOf(last) is null;
             if (waits || (isUnfinished || standsOnStart) && IsRemoved(recipe.Model.Path))
@@ -87,6 +88,8 @@ public sealed class RunRemoval
         }
     }
 
-    private bool IsRemoved(string? path) => path is not null && _paths.Exists(removed =>
-        path == removed || path.StartsWith(removed + Path.DirectorySeparatorChar, StringComparison.Ordinal));
+    private bool IsRemoved(string? path) => path is not null
+        && _paths.Exists(removed => AsFolder(path).StartsWith(AsFolder(removed), StringComparison.Ordinal));
+
+    private static string AsFolder(string path) => RunId.RealPath(path) + Path.DirectorySeparatorChar;
 }
