@@ -2,6 +2,7 @@ using System.CommandLine;
 using SelfJudge.Abstractions;
 using SelfJudge.Answering;
 using SelfJudge.Answering.Answers;
+using SelfJudge.Answering.Models;
 using SelfJudge.Client.Outputs;
 using SelfJudge.Client.Sessions;
 using SelfJudge.Client.SharedOptions;
@@ -70,10 +71,18 @@ internal static class JobsCommands
     private static Command Delete()
     {
         var batch = BatchArgument();
+        batch.Description = "A batch's id, its beginning, or the name of the prompts' file.";
         var cluster = new ClusterChoice(ClusterChoice.LocalByDefault);
         var command = new Command("delete", "Delete a batch and its answers from the cluster.") { batch };
         cluster.AddTo(command);
-        command.SetAction((parse, _) => new BatchCommands(cluster.OrLocal(parse), parse.GetValue(batch)!).Delete());
+        command.SetAction((parse, _) =>
+        {
+            var named = parse.GetValue(batch)!;
+            if (!BatchCommands.IsMeant(named) && RunNames.TryFind(named) is { } run)
+                throw new UserError($"{named} is a run. To delete it with its model: "
+                    + PastedCommand.Of("runs", "delete", run.Path));
+            return new BatchCommands(cluster.OrLocal(parse), named).Delete();
+        });
         return command;
     }
 

@@ -1,5 +1,7 @@
 using System.CommandLine;
 using SelfJudge.Answering.Models;
+using SelfJudge.Client.Sessions;
+using SelfJudge.Client.SharedOptions;
 using SelfJudge.Runs.Folders;
 using SelfJudge.Runs.Teaching;
 
@@ -19,12 +21,19 @@ internal static class RemoveCommands
         var runs = new Argument<string[]>("runs") { Description = "Run folders, or ids under runs/.", Arity = ArgumentArity.OneOrMore };
         var dryRun = new Option<bool>("--dry-run") { Description = "Only print how much disk space this would free." };
         var command = new Command(name, description) { runs, dryRun };
-        command.SetAction(parse =>
+        var cluster = new ClusterChoice("It forgets the runs, as does the one to which you gave them.");
+        if (!keepsResult)
+            cluster.AddTo(command);
+        command.SetAction(async (parse, cancellation) =>
         {
             // All are checked before the first is touched.
-            foreach (var (run, removal) in parse.GetValue(runs)!.Select(RunNames.Find).DistinctBy(run => run.Id)
-                .Select(run => (run, new RunRemoval(run, keepsResult))).ToList())
+            var folders = parse.GetValue(runs)!.Select(RunNames.Find).DistinctBy(run => run.Id).ToList();
+            var removals = folders.ConvertAll(run => new RunRemoval(run, keepsResult));
+            if (!parse.GetValue(dryRun) && !keepsResult)
+                await RunTraces.Remove(folders, cluster.Named(parse));
+            foreach (var (run, removal) in folders.Zip(removals))
             {
+                cancellation.ThrowIfCancellationRequested();
                 var megabytes = removal.Bytes / 1e6;
                 if (!parse.GetValue(dryRun) && !keepsResult && KeptLabels.Save(run) is { } kept)
                     Console.WriteLine($"{run.Name}: {kept}");

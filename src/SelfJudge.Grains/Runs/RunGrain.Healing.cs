@@ -61,8 +61,7 @@ public sealed partial class RunGrain
             if (home is not null || !RunMarker.IsRun(new RunFolder(request.Folder)))
                 return;
             request = RequestedRecipes.AsBegun(request);
-            var execution = Execution(request, RequestedRecipes.Check(request), (time.GetUtcNow(),
-                $"{silos.Named(silo, null, true) ?? "the run's silo"} ended"));
+            var execution = Execution(request, RequestedRecipes.Check(request), (time.GetUtcNow(), CauseOfLeaving(silo)));
             if (state.State.State == RunState.Cancelling)
                 execution.Cancel();
             await Begin(execution);
@@ -137,13 +136,19 @@ public sealed partial class RunGrain
             }
     }
 
+    // A living silo loses an activation too, if the directory's entry for it was on a silo that died.
+    private string CauseOfLeaving(string silo) =>
+        (silos.Named(silo, null, mayLive: false) ?? silos.LeftLately()) is { } ended ? $"{ended} ended"
+        : silos.Named(silo, null, mayLive: true) is { } living ? $"{living} lost the run's grain"
+        : "the run's silo ended";
+
     // Orleans' exceptions repeat the message of the store's client and name the silo that was called; some also list the remaining silos.
     // An exception about something that a dead silo held does not name that silo.
     private string CauseOf(Exception e)
     {
         var said = string.Join('\n', $"{e}".Split('\n').Where(l => !l.StartsWith("   at ", StringComparison.Ordinal)));
         return options.Store is { } store && said.Contains(store, StringComparison.Ordinal) ? $"the cluster's {store} did not answer"
-            : silos.Named(said, GrainContext.Address.SiloAddress, e is SiloUnavailableException or TimeoutException) is not { } silo
+            : silos.Named(said, GrainContext.Address.SiloAddress, mayLive: e is TimeoutException) is not { } silo
                 ? $"{silos.LeftLately() ?? "a silo that had a part in the run"} ended"
             : e is TimeoutException ? $"{silo} did not answer in time" : $"{silo} ended";
     }
@@ -186,6 +191,9 @@ public sealed record RunGrainOptions
 
     /// <summary>The wait for the store in words that name its cause; null if that is not known.</summary>
     internal Func<string?> StoreWait { get; init; } = () => null;
+
+    /// <summary>Gives a full store the room that a deletion needs.</summary>
+    internal Action MakeRoom { get; init; } = () => { };
 
     /// <summary>The status message of runs while the store is away; null while it answers.</summary>
     public string? WaitingForStore => IsStoreAway() ? StoreWait() ?? $"waiting for the cluster's {Store}" : null;

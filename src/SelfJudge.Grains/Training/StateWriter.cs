@@ -17,6 +17,8 @@ public sealed partial class StateWriter(bool waits, TimeProvider time, ILogger<S
 {
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
+    internal bool OutlivesSilos => waits;
+
     /// <summary>Writes the state as it is when the write succeeds.</summary>
     /// <exception cref="InconsistentStateException">Another activation has written since, and takes this one's place.</exception>
     public Task Write<T>(IPersistentState<T> state, IGrainContext writer)

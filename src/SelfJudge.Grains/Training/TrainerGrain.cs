@@ -26,7 +26,7 @@ namespace SelfJudge.Grains.Training;
 /// </summary>
 [Reentrant, OnModelHost, Immovable, GrainType("trainer"), ImplicitStreamSubscription(TripletStream.Namespace)]
 public sealed partial class TrainerGrain(
-    [PersistentState("trainer")] IPersistentState<TrainerState> state, IModelHost host, ChatJudges chats, DataCatalog catalog,
+    [PersistentState(TrainerState.Name)] IPersistentState<TrainerState> state, IModelHost host, ChatJudges chats, DataCatalog catalog,
         RunInstruments instruments, TrainerGrainOptions options, StateWriter writer, ILogger<TrainerGrain> logger)
     : Grain, ITrainerGrain, ITripletReceiver, IStageJudgeGrain, IStreamSubscriptionObserver
 {
@@ -71,6 +71,9 @@ public sealed partial class TrainerGrain(
     {
         await earlier.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
         await LeaveStage();
+        // The prompts of a deleted run in the same folder may still send triplets, so its epochs must not come again.
+        if (state.State.Epoch == 0 && writer.OutlivesSilos)
+            state.State.Epoch = host.Time.GetUtcNow().ToUnixTimeMilliseconds();
         state.State.Epoch++;
         await writer.Write(state, GrainContext);
         var warnings = new List<string>();

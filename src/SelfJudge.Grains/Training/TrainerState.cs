@@ -4,6 +4,8 @@ namespace SelfJudge.Grains.Training;
 [GenerateSerializer, Alias("sj.TrainerState")]
 public sealed class TrainerState : IOwnedState
 {
+    internal const string Name = "trainer";
+
     [Id(0)]
     public long Epoch { get; set; }
     [Id(1)]

@@ -23,7 +23,7 @@ internal sealed partial class BatchGrain([PersistentState("batch")] IPersistentS
     GrainActivity activity, SiloWatch silos, TimeProvider time, ILogger<BatchGrain> logger, StateWriter writer,
     CallersRoots? roots = null, StoreWatch? store = null) : Grain, IBatchGrain, IDisposable
 {
-    private const int MessageCharacters = 1 << 20;
+    private const int MessageCharacters = 1 << 20, CountedPerSecond = 1000;
 
     private static readonly TimeSpan SavePeriod = TimeSpan.FromSeconds(5), LongestSearch = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan StorePatience = TimeSpan.FromSeconds(2);
@@ -31,6 +31,7 @@ internal sealed partial class BatchGrain([PersistentState("batch")] IPersistentS
     private BatchExecution? _execution;
     private Task _writing = Task.CompletedTask;
     private bool _isDeactivated, _hasBegunHere, _isDeleted;
+    private DateTimeOffset _nextCount;
 
     private string Id => this.GetPrimaryKeyString();
 
@@ -72,7 +73,7 @@ internal sealed partial class BatchGrain([PersistentState("batch")] IPersistentS
         // The list may have outlived the batch, if the store failed between the two.
         if (Batch.Request is null)
             List.Remove(Id).Ignore();
-        if (Batch is { State: RunState.Completed, HasSeal: true } && store is not { IsAway: true } && !await Stored.IsSealed())
+        if (Batch.State == RunState.Completed && store is not { IsAway: true } && await HasLostResults())
             await MakeGood();
         var awaited = _execution is null ? null : store?.Awaited ?? _execution.Awaited;
         var progress = _execution?.Progress ?? new BatchProgress(Batch.Done, Batch.Failed);
@@ -161,6 +162,17 @@ internal sealed partial class BatchGrain([PersistentState("batch")] IPersistentS
 
     // A store that takes no writes must not hold up a caller. The write goes on.
     private async Task Briefly(Task write) => await await Task.WhenAny(write, Task.Delay(StorePatience, time));
+
+    // Pages ask for the status all the time, so a large batch is counted less often.
+    private async Task<bool> HasLostResults()
+    {
+        if (Batch.HasSeal && !await Stored.IsSealed())
+            return true;
+        if (time.GetUtcNow() < _nextCount)
+            return false;
+        _nextCount = time.GetUtcNow() + TimeSpan.FromSeconds(Batch.Done / CountedPerSecond);
+        return await records.HasEvicted(Id, Batch.Done);
+    }
 
     // The store lacks results that were counted.
     private async Task MakeGood()

@@ -33,6 +33,8 @@ internal sealed class RecordStore(IServiceProvider services)
     // Few enough for SQLite's reserve, because a transaction needs room for all pages that it changes.
     private const int RemovedAtOnce = 128;
 
+    private const int CountedAtOnce = 2048;
+
     private readonly SqliteRecords? _table = services.GetService<SqliteRecords>();
     private readonly Serializer _serializer = services.GetRequiredService<Serializer>();
 
@@ -59,6 +61,16 @@ internal sealed class RecordStore(IServiceProvider services)
         {
             return false;
         }
+    }
+
+    /// <summary>Whether the store has dropped one of an owner's first records for room, as only Redis does.</summary>
+    public async Task<bool> HasEvicted(string owner, int count)
+    {
+        if (Storage is RedisTables redis)
+            foreach (var numbers in Enumerable.Range(0, count).Chunk(CountedAtOnce))
+                if (await redis.Count(Kind, numbers.Select(number => IdOf(owner, number))) < numbers.Length)
+                    return true;
+        return false;
     }
 
     /// <summary>Removes an owner's records whose numbers are below a count.</summary>

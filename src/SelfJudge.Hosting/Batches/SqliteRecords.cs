@@ -50,10 +50,16 @@ internal sealed class SqliteRecords : IDisposable
         return Write("INSERT OR IGNORE INTO Records VALUES ($0, $1, $2) RETURNING 1", owner, number, payload);
     }
 
-    public Task Remove(string owner, int first, int last)
+    /// <summary>Gives a full disk the room that a deletion needs.</summary>
+    public void MakeRoom()
     {
         if (_file.IsFull || _watch?.Trouble == StoreTrouble.Full)
             _file.FreeReserve();
+    }
+
+    public Task Remove(string owner, int first, int last)
+    {
+        MakeRoom();
         return Write("DELETE FROM Records WHERE Owner = $0 AND Number BETWEEN $1 AND $2", owner, first, last);
     }
 

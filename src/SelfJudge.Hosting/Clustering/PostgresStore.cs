@@ -98,6 +98,7 @@ public sealed record PostgresStore(DnsEndPoint Server) : ClusterStore(Server)
         {
             Watch = s.GetService<StoreWatch>(),
         });
+        silo.Services.AddSingleton<IIncomingGrainCallFilter>(s => s.GetRequiredService<PostgresTables>().Unlisted);
         silo.AddGrainDirectory(GrainDirectoryAttribute.DEFAULT_GRAIN_DIRECTORY, (s, _) => s.GetRequiredService<PostgresTables>());
         silo.Services.AddGrainStorage(ProviderConstants.DEFAULT_STORAGE_PROVIDER_NAME, (s, _) => s.GetRequiredService<PostgresTables>());
     }

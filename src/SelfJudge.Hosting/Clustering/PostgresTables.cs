@@ -12,9 +12,24 @@ internal sealed class PostgresTables(NpgsqlDataSource source, string cluster, IG
 
     public StoreWatch? Watch { get; init; }
 
+    public UnlistedGrains Unlisted { get; } = new();
+
     public Task<GrainAddress?> Register(GrainAddress address) => Register(address, null);
 
-    public Task<GrainAddress?> Register(GrainAddress address, GrainAddress? previousAddress) => Ask("""
+    public async Task<GrainAddress?> Register(GrainAddress address, GrainAddress? previousAddress)
+    {
+        try
+        {
+            return await Insert(address, previousAddress);
+        }
+        catch (StoreException e) when (e.IsFull && UnlistedGrains.Allows(address.GrainId))
+        {
+            return await Lookup(address.GrainId) is { } listed && listed.ActivationId != previousAddress?.ActivationId
+                ? listed : Unlisted.Add(address);
+        }
+    }
+
+    private Task<GrainAddress?> Insert(GrainAddress address, GrainAddress? previousAddress) => Ask("""
         INSERT INTO selfjudge.Activations AS known VALUES ($1, $2, $3, $4, $6) ON CONFLICT (Cluster, Grain) DO UPDATE SET
             Silo = CASE known.Activation WHEN $5 THEN excluded.Silo ELSE known.Silo END,
             Membership = CASE known.Activation WHEN $5 THEN excluded.Membership ELSE known.Membership END,

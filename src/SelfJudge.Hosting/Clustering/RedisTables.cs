@@ -99,6 +99,10 @@ internal sealed class RedisTables(ConfigurationOptions connection, ClusterOption
     public Task Remove(string stateName, IEnumerable<GrainId> grains) =>
         Ask(redis => Task.WhenAll(grains.Select(grain => redis.KeyDeleteAsync(KeyOf(stateName, grain)))));
 
+    /// <summary>How many of these states exist.</summary>
+    public Task<long> Count(string stateName, IEnumerable<GrainId> grains) =>
+        Ask(redis => redis.KeyExistsAsync([.. grains.Select(grain => KeyOf(stateName, grain))]));
+
     public void Dispose() => _redis.Dispose();
 
     private static GrainAddress? AddressOf(string? json) =>

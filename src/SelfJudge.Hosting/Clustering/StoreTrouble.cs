@@ -17,10 +17,16 @@ internal sealed record StoreTrouble(string State, string Condition)
 [GenerateSerializer, Alias("sj.StoreException")]
 internal sealed class StoreException(string message) : OrleansException(message)
 {
+    [Id(0)]
+    public bool IsFull { get; init; }
+
     /// <summary>Also tells the silo's watch, whose own probe writes too little to meet every refusal.</summary>
     public static StoreException Report(string product, StoreTrouble trouble, StoreWatch? watch)
     {
         watch?.Hear(trouble);
-        return new StoreException($"the cluster's {product} {trouble.Condition}");
+        return new StoreException($"the cluster's {product} {trouble.Condition}")
+        {
+            IsFull = trouble == StoreTrouble.Full,
+        };
     }
 }

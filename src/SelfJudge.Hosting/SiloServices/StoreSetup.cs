@@ -18,7 +18,10 @@ internal sealed partial class StoreSetup(ServerOptions options, TimeProvider tim
         services.AddSingleton<IStoreProbe>(_ =>
             options.Store is { } store ? new StoreProbe(store) : new SqliteFile(options.Storage!));
         services.AddSingleton<StoreWatch>().AddHostedService(s => s.GetRequiredService<StoreWatch>());
-        services.AddSingleton(s => RunOptions(options.Store, s.GetRequiredService<StoreWatch>()));
+        services.AddSingleton(s => RunOptions(options.Store, s.GetRequiredService<StoreWatch>()) with
+        {
+            MakeRoom = () => s.GetService<SqliteRecords>()?.MakeRoom(),
+        });
     }
 
     /// <exception cref="IOException">This silo cannot use the store.</exception>

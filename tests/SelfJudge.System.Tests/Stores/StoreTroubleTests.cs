@@ -61,6 +61,9 @@ public sealed class StoreTroubleTests(UninterruptedRun uninterrupted) : IAsyncDi
         await SmallRun.AssertSame(await uninterrupted.Folder, Run);
         Assert.Equal(await Learned("undisturbed"), await Learned("learning"));
         await FetchAndDelete(_batch, expected);
+        Assert.Contains("learning-", await _store.Keys());
+        await Succeed("runs", "delete", Run, "learning");
+        Assert.DoesNotMatch("(run|learning)-[0-9a-f]{16}", await _store.Keys());
     }
 
     private static async Task Until(Func<Task<bool>> condition)
