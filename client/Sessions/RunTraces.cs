@@ -84,12 +84,9 @@ internal static class RunTraces
                     throw new RunFolderException($"run {run.Name} is under way at {cluster}: cancel it first");
             return true;
         }
-        // Orleans throws an ArgumentException if the silos are of an earlier version, which lacks the interface.
-        catch (Exception e) when (e is not RunFolderException
-            && (e is ArgumentException || Failures.Classify(e).Kind != FailureKind.Bug))
+        catch (Exception e) when (e is not RunFolderException && Failures.Explain(e) is { } reason)
         {
-            Notes.Say($"note: the cluster at {cluster} may keep the recipe and status of a deleted run: "
-                + (Failures.Explain(e) ?? "it is of an earlier version"));
+            Notes.Say($"note: the cluster at {cluster} may keep the recipe and status of a deleted run: {reason}");
             return false;
         }
     }

@@ -63,6 +63,17 @@ public sealed class GraderTests : IDisposable
     }
 
     [Fact]
+    public async Task A_run_whose_teacher_scores_nothing_fails()
+    {
+        _folder.Write("silent.py", "def score(prompts, completions):", "    return [None] * len(completions)");
+        var ended = await _folder.Client(Train("run", "--teacher", "silent.py:score", "--labels", "4",
+            "--set", "stages.0.steps=2"));
+        Assert.Matches("the teacher scored none of the [1-4] prompts", ended.Errors);
+        Assert.Equal(1, ended.ExitCode);
+        Assert.False(File.Exists(_folder["run/result.json"]));
+    }
+
+    [Fact]
     public async Task A_comparison_counts_no_score_apart_from_ties()
     {
         foreach (var side in "ab")

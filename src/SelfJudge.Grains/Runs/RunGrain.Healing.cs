@@ -61,7 +61,8 @@ public sealed partial class RunGrain
             if (home is not null || !RunMarker.IsRun(new RunFolder(request.Folder)))
                 return;
             request = RequestedRecipes.AsBegun(request);
-            var execution = Execution(request, RequestedRecipes.Check(request), (time.GetUtcNow(), CauseOfLeaving(silo)));
+            var execution = Execution(request, RequestedRecipes.Check(request),
+                (time.GetUtcNow(), CauseOfLeaving(silo)));
             if (state.State.State == RunState.Cancelling)
                 execution.Cancel();
             await Begin(execution);

@@ -2,7 +2,6 @@ using Microsoft.Extensions.DependencyInjection;
 using Orleans.Core.Internal;
 using Orleans.Providers;
 using Orleans.Storage;
-using SelfJudge.Abstractions;
 using SelfJudge.Grains.Training;
 
 namespace SelfJudge.Grains.Runs;

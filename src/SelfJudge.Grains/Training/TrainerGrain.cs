@@ -26,8 +26,9 @@ namespace SelfJudge.Grains.Training;
 /// </summary>
 [Reentrant, OnModelHost, Immovable, GrainType("trainer"), ImplicitStreamSubscription(TripletStream.Namespace)]
 public sealed partial class TrainerGrain(
-    [PersistentState(TrainerState.Name)] IPersistentState<TrainerState> state, IModelHost host, ChatJudges chats, DataCatalog catalog,
-        RunInstruments instruments, TrainerGrainOptions options, StateWriter writer, ILogger<TrainerGrain> logger)
+    [PersistentState(TrainerState.Name)] IPersistentState<TrainerState> state, IModelHost host, ChatJudges chats,
+    DataCatalog catalog, RunInstruments instruments, TrainerGrainOptions options, StateWriter writer,
+    ILogger<TrainerGrain> logger)
     : Grain, ITrainerGrain, ITripletReceiver, IStageJudgeGrain, IStreamSubscriptionObserver
 {
     private readonly ModelOffers _offers = new();

@@ -50,16 +50,9 @@ internal sealed class SqliteRecords : IDisposable
         return Write("INSERT OR IGNORE INTO Records VALUES ($0, $1, $2) RETURNING 1", owner, number, payload);
     }
 
-    /// <summary>Gives a full disk the room that a deletion needs.</summary>
-    public void MakeRoom()
-    {
-        if (_file.IsFull || _watch?.Trouble == StoreTrouble.Full)
-            _file.FreeReserve();
-    }
-
     public Task Remove(string owner, int first, int last)
     {
-        MakeRoom();
+        _file.MakeRoom(_watch);
         return Write("DELETE FROM Records WHERE Owner = $0 AND Number BETWEEN $1 AND $2", owner, first, last);
     }
 

@@ -64,6 +64,13 @@ internal sealed class SqliteFile(string path) : IStoreProbe
         }
     }
 
+    /// <summary>Gives a full disk the room that a deletion needs.</summary>
+    public void MakeRoom(StoreWatch? watch)
+    {
+        if (IsFull || watch?.Trouble == StoreTrouble.Full)
+            FreeReserve();
+    }
+
     public void FreeReserve()
     {
         if (File.Exists(Reserve))

@@ -18,10 +18,8 @@ internal sealed partial class StoreSetup(ServerOptions options, TimeProvider tim
         services.AddSingleton<IStoreProbe>(_ =>
             options.Store is { } store ? new StoreProbe(store) : new SqliteFile(options.Storage!));
         services.AddSingleton<StoreWatch>().AddHostedService(s => s.GetRequiredService<StoreWatch>());
-        services.AddSingleton(s => RunOptions(options.Store, s.GetRequiredService<StoreWatch>()) with
-        {
-            MakeRoom = () => s.GetService<SqliteRecords>()?.MakeRoom(),
-        });
+        services.AddSingleton(s =>
+            RunOptions(options.Store, s.GetRequiredService<StoreWatch>(), s.GetService<IStoreProbe>() as SqliteFile));
     }
 
     /// <exception cref="IOException">This silo cannot use the store.</exception>
@@ -51,13 +49,14 @@ internal sealed partial class StoreSetup(ServerOptions options, TimeProvider tim
 
     public void Dispose() => _claim?.Dispose();
 
-    private static RunGrainOptions RunOptions(ClusterStore? store, StoreWatch watch) => new()
+    private static RunGrainOptions RunOptions(ClusterStore? store, StoreWatch watch, SqliteFile? file) => new()
     {
         GoesOnByItself = true,
         Store = store?.Product ?? SqliteFile.Name,
         // A full Redis still takes the little that a run writes.
         IsStoreAway = () => watch.Trouble is { } trouble && !(store is RedisStore && trouble == StoreTrouble.Full),
         StoreWait = () => watch.Awaited,
+        MakeRoom = () => file?.MakeRoom(watch),
     };
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "the {Store} at {Address} {Risk}")]

@@ -24,9 +24,11 @@ public sealed class RunRemovalTests : IDisposable
     public void A_run_stays_until_the_one_that_continues_it_has_made_its_copies(string spelling)
     {
         var first = Write("first", Plain);
-        Assert.SkipWhen(spelling == "link" && OperatingSystem.IsWindows(), "needs the right to make links");
         if (spelling == "link")
+        {
+            Needs.SymbolicLinks();
             Directory.CreateSymbolicLink(_folder.In(spelling), first.Path);
+        }
         var next = Write("next", new Continuation(first).Next(needsWinner: true) with { Data = Plain.Data });
         Assert.EndsWith("let it begin, or delete it first", Refusal(spelling));
         File.WriteAllText(next.Lineage, "");

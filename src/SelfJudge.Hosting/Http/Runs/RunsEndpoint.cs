@@ -61,6 +61,8 @@ internal static partial class RunsEndpoint
                         KeptLabels.Save(found.Folder);
                     removal.Remove();
                     LogRemoved(audit, caller.Name, verb, run);
+                    if (verb == "delete" && runs.Grains is { } grains)
+                        await grains.GetGrain<IRunRemovalGrain>(found.Status.RunId).Forget();
                 });
     }
 
