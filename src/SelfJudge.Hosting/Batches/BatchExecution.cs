@@ -33,6 +33,7 @@ internal sealed class BatchExecution(string id, StoredFile input, BatchPlan plan
 
     private readonly int _first = before.Done;
     private readonly CancellationTokenSource _stop = new();
+    private readonly SemaphoreSlim _repeating = new(1);
     private readonly LastMinute _answered = new(1, time);
     private readonly BatchRecords _stored = new(id, records);
     private int _tallied = before.Done, _losses;
@@ -65,7 +66,11 @@ internal sealed class BatchExecution(string id, StoredFile input, BatchPlan plan
 
     public void Stop() => _stop.Cancel();
 
-    public void Dispose() => _stop.Dispose();
+    public void Dispose()
+    {
+        _stop.Dispose();
+        _repeating.Dispose();
+    }
 
     /// <exception cref="OperationCanceledException">It was stopped.</exception>
     public async Task Run()
@@ -164,16 +169,37 @@ internal sealed class BatchExecution(string id, StoredFile input, BatchPlan plan
         }
         _answered.Add(0);
         result.Timeline = result.Timeline is { } spans ? [.. Explained(spans, index)] : null;
-        while (true)
-            try
-            {
-                return await records.Add(id, index, result);
-            }
-            catch (StoreException)
-            {
-                // The answer has been paid for, so only the write is repeated.
+        return await TryStore(index, result) ?? await StoreLater(index, result, cancellation);
+    }
+
+    private async Task<StoredLines?> TryStore(int index, StoredLines result)
+    {
+        try
+        {
+            return await records.Add(id, index, result);
+        }
+        catch (StoreException)
+        {
+            return null;
+        }
+    }
+
+    // The answer has been paid for, so only the write is repeated. One at a time, or the refused writes would take all
+    // connections from those who fetch and delete batches.
+    private async Task<StoredLines> StoreLater(int index, StoredLines result, CancellationToken cancellation)
+    {
+        await _repeating.WaitAsync(cancellation);
+        try
+        {
+            StoredLines? stored;
+            while ((stored = await TryStore(index, result)) is null)
                 await Task.Delay(Pause, time, cancellation);
-            }
+            return stored;
+        }
+        finally
+        {
+            _repeating.Release();
+        }
     }
 
     private IEnumerable<PromptSpan> Explained(PromptSpan[] spans, int index)
