@@ -1,3 +1,4 @@
+using SelfJudge.Modeling.Kernels.Cpu;
 using SelfJudge.Preferences.Probes;
 
 namespace SelfJudge.Modeling.Decoders;
@@ -39,6 +40,8 @@ internal sealed record TraceLayout(int[] Depths, int ProbedLayers, int? BelowAda
     {
         // Such layers pass on more than the residual stream, keys and values.
         if (config.Recurrent is not null || config.Sharing is not null || config.NumHiddenLayers < 2)
+            return null;
+        if (config.AttentionLayers.Any(layer => !PagedAttention.DecodesAsItReads(config.HeadsOf(layer), tokens: 1)))
             return null;
         int[] read = [.. Feature.All(config.NumHiddenLayers).Select(feature => feature.Layer).Distinct()];
         var probed = read[^1] <= bareLayers ? read[^1] : 0;

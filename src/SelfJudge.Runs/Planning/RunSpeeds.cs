@@ -43,6 +43,9 @@ public sealed record RunSpeeds(IReadOnlyDictionary<string, double> Steps, double
     {
         private const int PairsLookedAt = 400, StepsLookedAt = 16, SmallestBatch = 2, Batch = 16;
 
+        // About what a chat template makes of the probe's question.
+        private const int QuestionTokens = 16;
+
         // Not every prompt yields a pair: samples may be identical, or their grades too close.
         private const double PromptsWithPairs = 0.7;
 
@@ -81,6 +84,14 @@ public sealed record RunSpeeds(IReadOnlyDictionary<string, double> Steps, double
                 judged *= recipe.IsProbed(stage) && recipe.JudgeOf(stage) is JudgeRef.Folder ? 1 + ReaderCost() : 1;
                 var learned = (recipe.KlOf(stage) is null ? PromptsWithPairs : 1)
                     * Math.Max(1, stage.Spec.PairsOfPrompt(stage)) * 2 * (prompt + answer);
+                if (ShareAboveTraces(stage) is { } above)
+                {
+                    // The probe reads its question. Reference, forward and backward pass run only above it.
+                    var questions = stage.Samples * QuestionTokens;
+                    var computed = prompt + (1 - above) * questions + above * (judged + 2 * learned);
+                    steps[stage.Name] = stage.Prompts * (read * computed + drawn * stage.Samples * answer);
+                    continue;
+                }
                 // Without a measurement: a reference, a forward and a backward pass.
                 steps[stage.Name] = stage.Prompts * (read * (prompt + judged) + drawn * stage.Samples * answer
                     + (preferring ?? 3 * read) * learned);
@@ -95,6 +106,20 @@ public sealed record RunSpeeds(IReadOnlyDictionary<string, double> Steps, double
                     ? ReaderCost() * new RelevanceFit(new ProbeReader(host, model)).Seconds(read, drawn) : 0,
                 ProbedPair = ReaderCost() * read * Encoded.Average(SharedTokens),
             };
+        }
+
+        // The part of a pass that is left where a step starts from the traces of sampling; null where it does not.
+        private double? ShareAboveTraces(StageRecipe stage)
+        {
+            var config = host.DescriptionOf(model).Config;
+            var below = StageSpec.ToLora(recipe.AdapterOf(stage))?.For(config).LayersBelow(config) ?? 0;
+            if (host.Store.Traces is null || !recipe.IsProbed(stage) || recipe.Judge.Probe.Reader is not null
+                || TraceLayout.Of(config, below, isLearned: true) is not { ProbedLayers: > 0 })
+                return null;
+            double From(int first) => (double)config.VocabSize * config.HiddenSize + Projection.InLayers(config)
+                .Where(found => found.Layer >= first)
+                .Sum(found => (double)found.Projection.Inputs * found.Projection.Outputs);
+            return From(below) / From(0);
         }
 
         // A model's own answers may be several times as long as the data's.

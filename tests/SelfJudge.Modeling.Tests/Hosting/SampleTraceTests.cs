@@ -4,10 +4,8 @@ using SelfJudge.Modeling.Learning;
 using SelfJudge.Modeling.Learning.Objectives;
 using SelfJudge.Modeling.Sampling;
 using SelfJudge.Modeling.Tensors;
-using SelfJudge.Modeling.Tokenizers;
 using SelfJudge.Preferences.Losses;
 using SelfJudge.Preferences.Probes;
-using SelfJudge.Preferences.Sampling;
 using SelfJudge.World;
 
 namespace SelfJudge.Modeling.Tests.Hosting;

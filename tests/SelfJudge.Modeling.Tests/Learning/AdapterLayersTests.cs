@@ -85,7 +85,7 @@ public sealed class AdapterLayersTests : IDisposable
         using var gradient = model.Adapter!.NewLike();
         var hidden = model.Hidden(tape.Batch, tape);
         var slopes = TestModels.Randoms((int)hidden.NumberOfElements, 3);
-        model.Backward(tape, Ops.FromArray(slopes, Ops.Cpu, hidden.shape), null, gradient);
+        model.Backward(tape, Ops.FromArray(slopes, Ops.Cpu, hidden.size(0), -1), null, gradient);
         return Ops.ToArray(gradient.Buffer.Flat);
     }
 }
