@@ -17,6 +17,9 @@ internal static class ProbeStep
 
     private const int RoundCount = 2, Prompts = 8, Samples = 4, NewTokens = 56, BestOf = 8, PromptsOfBest = 2;
 
+    // These rounds are short, and so they are noisy.
+    private const int RoundsOfBest = 7;
+
     public static async Task<IReadOnlyList<Figure>> Measure(string folder, string python)
     {
         var config = ModelFolder.ReadConfig(folder);
@@ -60,7 +63,7 @@ internal static class ProbeStep
 
     private static async Task<Figure> Best(string title, SteppingHost side, string model, ProbeJudge judge)
     {
-        var times = await Rounds.Alternate(RoundCount, () => Draw(isJudged: false), () => Draw(isJudged: true));
+        var times = await Rounds.Alternate(RoundsOfBest, () => Draw(isJudged: false), () => Draw(isJudged: true));
         return Figure.OfRounds($"best of {BestOf}, {title}", times[1], "s", Rounds.Ratios(times[1], times[0]),
             "of the time of sampling", Target.AtMost(1.25));
 

@@ -114,7 +114,7 @@ def probe(answered: list[tuple[Ids, Ids]], question: Ids, terms: list[dict],
             references[batch] = log_probs(read.last_hidden_state, [answered[i] for i in batch])
             for term in terms:
                 directions = torch.nn.functional.normalize(read.hidden_states[term["layer"]], dim=-1)
-                for i, scores in zip(batch, directions @ torch.tensor(term["weights"])):
+                for i, scores in zip(batch, directions @ torch.tensor(term["weights"]).float()):
                     answer = scores[len(answered[i][0]):len(asked[i]) - len(question)]
                     pooled = {"Mean": answer.mean(), "Last": answer[-1], "Question": scores[len(asked[i]) - 1]}
                     grades[i] += pooled[term["pooling"]]
