@@ -36,6 +36,10 @@ public sealed class FailuresTests(ServingSilo silo) : IClassFixture<ServingSilo>
         Assert.Equal("install it", Failures.Explain(new TypeInitializationException("Script", missing)));
     }
 
+    [Fact]
+    public void A_rejected_call_is_explained_without_its_stack() => Assert.Equal("the cluster no longer answers: gone",
+        Failures.Explain(new OrleansException("gone\r\n   at Orleans.Connect()")));
+
     [Theory]
     [InlineData(404, "GET", "/api/runs/unknown")]
     [InlineData(404, "GET", "/api/batches/batch_0123456789ab")]

@@ -119,6 +119,19 @@ public sealed class LocalClusterTests : IAsyncDisposable
         Assert.DoesNotContain("Orleans.", log, StringComparison.Ordinal);
     }
 
+    [Fact(Explicit = true), Trait("Tier", "Release")]
+    public async Task Commands_are_answered_right_after_a_host_is_killed()
+    {
+        await Succeed("cluster", "up", "--silos", "2", "--detach", "--port", "0");
+        await Succeed("cluster", "status");
+        using var host = Process.GetProcessById(Processes()[2]);
+
+        host.Kill();
+        var printed = await Task.WhenAll(Succeed("cluster", "status"), Succeed("jobs"));
+
+        Assert.Contains("coordinator", printed[0], StringComparison.Ordinal);
+    }
+
     [Fact(Explicit = true)]
     public async Task Two_hosts_that_are_added_at_once_get_a_name_each()
     {

@@ -92,11 +92,12 @@ internal sealed record ClusterConnection(IPEndPoint? Gateway, ClusterStore? Stor
             if (Collector.IsNamed)
                 client.AddActivityPropagation();
             client.Configure<ClusterOptions>(o => (o.ClusterId, o.ServiceId) = (cluster.ClusterId, cluster.ClusterId));
+            client.Services.AddSingleton<IOutgoingGrainCallFilter>(services =>
+                new OtherSilos(services.GetRequiredService<TimeProvider>(), hasOneGateway: cluster.Store is null));
             if (cluster.Store is { } store)
             {
                 store.Configure(client);
                 client.UseConnectionRetryFilter<OtherGateways>();
-                client.AddOutgoingGrainCallFilter<OtherSilos>();
                 client.Configure<GatewayOptions>(o => o.GatewayListRefreshPeriod = GatewayPeriod);
             }
             else
@@ -142,7 +143,8 @@ internal sealed record ClusterConnection(IPEndPoint? Gateway, ClusterStore? Stor
                 : cluster.Store is not null ? "none of this cluster is running" : e.Message));
 
     // What needed a silo that has just died is asked again of the others; whatever a console asks may be asked twice.
-    private sealed class OtherSilos(TimeProvider time) : IOutgoingGrainCallFilter
+    // A rejection comes from a gateway that lives. An unavailable silo may be the only gateway itself.
+    private sealed class OtherSilos(TimeProvider time, bool hasOneGateway) : IOutgoingGrainCallFilter
     {
         public async Task Invoke(IOutgoingGrainCallContext context)
         {
@@ -153,7 +155,8 @@ internal sealed record ClusterConnection(IPEndPoint? Gateway, ClusterStore? Stor
                     return;
                 }
                 // The client's own questions to a silo as such are for that one; a text that comes in pieces would lack some.
-                catch (Exception e) when (e is SiloUnavailableException or OrleansMessageRejectionException
+                catch (Exception e) when (
+                    (e is OrleansMessageRejectionException || e is SiloUnavailableException && !hasOneGateway)
                     && !context.TargetId.IsSystemTarget()
                     && context.InterfaceMethod?.DeclaringType != typeof(IAsyncEnumerableGrainExtension)
                     && time.GetElapsedTime(since) < Patience)

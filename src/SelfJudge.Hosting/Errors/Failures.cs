@@ -70,6 +70,8 @@ internal static class Failures
         if (failure.GetBaseException() is (StoreException or DllNotFoundException) and var cause)
             return cause.Message;
         var message = failure.Message.Replace(" See InnerException", "", StringComparison.Ordinal);
-        return failure is OrleansException or TimeoutException ? $"the cluster no longer answers: {message}" : message;
+        // Orleans puts the stack of a rejected call into its message.
+        return failure is OrleansException or TimeoutException
+            ? $"the cluster no longer answers: {message.Split('\n')[0].TrimEnd()}" : message;
     }
 }
