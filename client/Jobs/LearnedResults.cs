@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using SelfJudge.Abstractions;
 using SelfJudge.Answering;
 using SelfJudge.Answering.Answers;
@@ -79,6 +80,7 @@ internal sealed class LearnedResults(LearningBatch batch)
             await using var connection = RunAddress.Find(Folder) is null && LocalCluster.State is { } local
                 ? await RunConnection.Open(ClusterAddress.Parse(local.Cluster) with { Tls = local.Tls }, Folder.Id)
                 : await RunConnection.Open(Folder, null);
+            var waited = Stopwatch.StartNew();
             for (var said = DateTime.MinValue; ; await Task.Delay(LookPeriod, cancellation))
             {
                 var status = await connection.GetStatus();
@@ -88,8 +90,10 @@ internal sealed class LearnedResults(LearningBatch batch)
                     continue;
                 said = DateTime.UtcNow;
                 var left = status.SecondsLeft is { } seconds ? $"{Duration.Text(seconds)} left" : "";
-                await Console.Error.WriteLineAsync(
-                    $"{batch.Answered}/{batch.Recipe.Batch!.Prompts} prompts  {status.Waiting ?? left}");
+                // Answers count only once a checkpoint has them, so steps and time show that the batch goes on.
+                await Console.Error.WriteLineAsync($"{batch.Answered}/{batch.Recipe.Batch!.Prompts} prompts saved  "
+                    + $"step {status.Step}/{batch.Recipe.Stages[0].Steps}  waited {waited.Elapsed.TotalSeconds:0} s  "
+                    + (status.Waiting ?? left));
             }
         }
         catch (Exception e) when (e is UserError or OrleansException or TimeoutException)
