@@ -124,7 +124,7 @@ public sealed class LocalClusterTests : IAsyncDisposable
     {
         await Succeed("cluster", "up", "--silos", "2", "--detach", "--port", "0");
         await Succeed("cluster", "status");
-        using var host = Process.GetProcessById(Processes()[2]);
+        using var host = System.Diagnostics.Process.GetProcessById(Processes()[2]);
 
         host.Kill();
         var printed = await Task.WhenAll(Succeed("cluster", "status"), Succeed("jobs"));
