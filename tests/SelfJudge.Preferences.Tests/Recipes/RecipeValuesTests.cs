@@ -91,7 +91,7 @@ public sealed class RecipeValuesTests
     [InlineData("stages.S.steps", "1.5", "a whole number, 0 or more, not '1.5'")]
     [InlineData("stages.S.steps", "010", "a whole number, 0 or more, not '010'")] // octal to some, decimal to others
     [InlineData("stages.S.learning_rate", "[1]", "a number more than 0 and at most 10, not a list")]
-    [InlineData("stages.S.adapter", "5", "a group of keys: r, alpha, targets, not '5'")]
+    [InlineData("stages.S.adapter", "5", "a group of keys: r, alpha, targets, layers, not '5'")]
     [InlineData("stages.S.evaluate", "2", "true or false, not '2'")]
     [InlineData("stages.S.schedule", "1", "one of constant, cosine, not '1'")]
     [InlineData("stages.S.schedule", "'constant, cosine'", "one of constant, cosine, not 'constant, cosine'")]

@@ -5,9 +5,9 @@ namespace SelfJudge.SystemTests.Processes;
 /// <summary>The programs under test, as the build of this project made them.</summary>
 internal static class Programs
 {
-    public static string Client { get; } = Find("ClientProgram");
-    public static string Silo { get; } = Find("SiloProgram");
-    public static string ConsoleHook { get; } = Find("ConsoleHook");
+    public static string Client => Find("ClientProgram");
+    public static string Silo => Find("SiloProgram");
+    public static string ConsoleHook => Find("ConsoleHook");
 
     /// <summary>The dotnet that runs the tests, which need not be on the path.</summary>
     public static string DotNet { get; } = Path.GetFullPath(
