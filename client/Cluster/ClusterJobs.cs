@@ -30,7 +30,7 @@ internal sealed class ClusterJobs(ClusterAddress cluster, Action<string> say)
         foreach (var batch in await grains.RunningBatches())
             say($"{Describe(batch)}, goes on");
         LocalCluster.Keep(kept => kept with { Batches = [] });
-        await RunTraces.CatchUp(grains);
+        await StoredRunStates.CatchUp(grains);
     });
 
     /// <param name="silos">How many silos are about to stop. If the cluster has others, they go on with the jobs.</param>

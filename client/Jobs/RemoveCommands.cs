@@ -30,7 +30,7 @@ internal static class RemoveCommands
             var folders = parse.GetValue(runs)!.Select(RunNames.Find).DistinctBy(run => run.Id).ToList();
             var removals = folders.ConvertAll(run => new RunRemoval(run, keepsResult));
             if (!parse.GetValue(dryRun) && !keepsResult)
-                await RunTraces.Remove(folders, cluster.Named(parse));
+                await StoredRunStates.Remove(folders, cluster.Named(parse));
             foreach (var (run, removal) in folders.Zip(removals))
             {
                 cancellation.ThrowIfCancellationRequested();

@@ -89,7 +89,7 @@ internal sealed class Session : IAsyncDisposable
         {
             session._lock = FolderLock.Take(folder, RunMarker.Run);
             new RunAddress(folder.Id, RunAddress.Elsewhere, cluster, "").Write(folder);
-            RunTraces.Note(folder.Id, cluster);
+            StoredRunStates.Note(folder.Id, cluster);
             session._lock.LetOthersIn();
             return session;
         }

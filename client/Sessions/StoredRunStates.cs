@@ -10,7 +10,7 @@ using SelfJudge.Runs.Folders;
 namespace SelfJudge.Client.Sessions;
 
 /// <summary>Removes what clusters store about runs that are deleted.</summary>
-internal static class RunTraces
+internal static class StoredRunStates
 {
     // Both have a file for each run's id. They are not in a run's folder, which may be a stranger's.
     private static string Addresses => Path.Combine(KnownRuns.StateFolder, "run-clusters");
