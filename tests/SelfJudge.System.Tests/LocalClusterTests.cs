@@ -112,10 +112,12 @@ public sealed class LocalClusterTests : IAsyncDisposable
         Assert.Equal(90, (await Succeed("results", "prompts.txt", "--wait", "--short", "--out", "-")).Count(c => c == '\n'));
         Assert.Equal(prompts, File.ReadAllLines(_folder["graded"]).Order());
         Assert.DoesNotContain("host-1", await Succeed("cluster", "status"), StringComparison.Ordinal);
+        var ends = State["silos"]!.AsArray().Select(silo => (string?)silo!["last_end"]);
+        Assert.All(ends, end => Assert.True(end is null, end));
         await ConsoleProcess.Run("sh", _folder.Path, "-c", $"kill -STOP {Processes()[2]}");
         await Until(() => Task.FromResult((int)State["silos"]![1]!["restarts"]! == 1));
         var log = await Succeed("cluster", "logs");
-        Assert.Contains("host-0 ended and is started again: it was frozen", log, StringComparison.Ordinal);
+        Assert.True(log.Contains("host-0 ended and is started again: it was frozen", StringComparison.Ordinal), log);
         Assert.DoesNotContain("Orleans.", log, StringComparison.Ordinal);
     }
 

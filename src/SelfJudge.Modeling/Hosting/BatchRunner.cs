@@ -22,6 +22,7 @@ internal sealed class BatchRunner(ModelHostOptions options, HostDevice device, M
 
     // All other work waits for a slice, and a large batch on a CPU takes seconds for each token.
     private static readonly TimeSpan LongestSlice = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(1);
 
     private TimeSpan _owed; // to small callers
     private int _sliceTokens = options.SliceTokens;
@@ -267,9 +268,15 @@ internal sealed class BatchRunner(ModelHostOptions options, HostDevice device, M
 
     private void Simulate(double? speed, long tokens, long started)
     {
-        if (speed is { } perSecond && TimeSpan.FromSeconds(tokens / perSecond) - time.GetElapsedTime(started) is var left
-            && left > TimeSpan.Zero)
-            Task.Delay(left, time).Wait();
+        if (speed is not { } perSecond)
+            return;
+        var left = TimeSpan.FromSeconds(tokens / perSecond) - time.GetElapsedTime(started);
+        // A real device shows progress while it works. One long wait would count as a hang, and end the silo.
+        for (; left > TimeSpan.Zero; left -= LongestWait)
+        {
+            Task.Delay(left < LongestWait ? left : LongestWait, time).Wait();
+            Progress.Advance();
+        }
     }
 
     // Whoever asked for a piece of work gets its failure, and the host goes on.

@@ -10,6 +10,7 @@ using SelfJudge.World;
 
 namespace SelfJudge.Modeling.Tests.Hosting;
 
+[Collection(nameof(Alone))] // progress is counted for the whole process
 public sealed class SimulatedDeviceTests
 {
     private const double Speed = 400;
@@ -68,6 +69,23 @@ public sealed class SimulatedDeviceTests
         Assert.Equal(16 / Speed, host.Status.Totals.TrainingSeconds, 1e-3);
     }
 
+    [Fact]
+    public async Task A_long_wait_is_no_hang()
+    {
+        var (time, pulse, hangs) = (new TimeOfWaits(), new DevicePulse(), new List<bool>());
+        using var host = new ModelHost(new ModelHostOptions { SimulatedTrainingSpeed = 1 }, time);
+        time.EachSecond = () =>
+        {
+            pulse.Look(host.Status);
+            hangs.Add(pulse.Hangs);
+        };
+
+        await host.Train("model", [1], () => 0); // after a quick step, a device may be silent only briefly
+        await host.Train("model", [60], () => 0);
+
+        Assert.Equal(Enumerable.Repeat(false, 61), hangs);
+    }
+
     private static Task Load(ModelHost host) => host.LoadAsync("model",
         new ModelSource(null, new InitialModel(WorldDecoder.Config(), 3, WorldTokenizer.Create()), null, "world"), default);
 
@@ -86,6 +104,8 @@ public sealed class SimulatedDeviceTests
         /// <summary>Delays the host's counting, so that a caller sees it if its result comes first.</summary>
         public bool IsSlowToRead { get; init; }
 
+        public Action? EachSecond { get; set; }
+
         public override long TimestampFrequency => TimeSpan.TicksPerSecond;
 
         public override long GetTimestamp() => Volatile.Read(ref _ticks);
@@ -99,6 +119,8 @@ public sealed class SimulatedDeviceTests
 
         public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
         {
+            for (var second = 1; second <= dueTime.TotalSeconds; second++)
+                EachSecond?.Invoke();
             if (dueTime != Timeout.InfiniteTimeSpan)
                 Interlocked.Add(ref _ticks, dueTime.Ticks);
             return System.CreateTimer(callback, state, dueTime == Timeout.InfiniteTimeSpan ? dueTime : TimeSpan.Zero, period);

@@ -47,6 +47,7 @@ internal static unsafe partial class Attention
                 for (var head = group * heads.HeadsPerGroup; head < (group + 1) * heads.HeadsPerGroup; head++)
                     for (var row = known; row < n; row += Blocks.Rows)
                     {
+                        ShowProgress(row);
                         int rows = Math.Min(Blocks.Rows, n - row), from = Simd.RoundDown(heads.FirstSeen(row), Blocks.Columns),
                             visible = row + rows - from;
                         var q = qkv + (long)(begin + row) * width + head * dim;
@@ -120,6 +121,7 @@ internal static unsafe partial class Attention
                 for (var head = group * heads.HeadsPerGroup; head < (group + 1) * heads.HeadsPerGroup; head++)
                     for (var row = 0; row < n; row += NarrowHeads.MaxRows)
                     {
+                        ShowProgress(row);
                         long at = begin + row, query = at * width + head * dim, result = at * heads.QueryWidth + head * dim;
                         NarrowHeads.Backward(qkv + query, dOut + result, @out + result, logSumExp + at * heads.Heads + head,
                             Math.Min(NarrowHeads.MaxRows, n - row), row, keys, values, columns, dQkv + query, dKeys, dValues, scores,

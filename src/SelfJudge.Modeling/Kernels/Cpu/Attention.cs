@@ -1,6 +1,7 @@
 using System.Numerics.Tensors;
 using System.Runtime.CompilerServices;
 using System.Runtime.Intrinsics;
+using SelfJudge.Modeling.Tensors;
 using SelfJudge.Preferences.Numerics;
 
 namespace SelfJudge.Modeling.Kernels.Cpu;
@@ -14,6 +15,8 @@ namespace SelfJudge.Modeling.Kernels.Cpu;
 /// </summary>
 internal static unsafe partial class Attention
 {
+    private const int LongSequence = 256;
+
     /// <summary>
     /// As <see cref="IKernels.Attend"/>. The keys and values of the sequence before stay where they are: one that shares a beginning
     /// with it brings only its own. What is held of it comes first from <paramref name="heldKeysValues"/>.
@@ -119,6 +122,7 @@ internal static unsafe partial class Attention
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     internal static void AttendRows(float* q, int rows, int position, HeadLayout heads, in Seen seen, float* @out, float* logSumExp)
     {
+        ShowProgress(position);
         if (seen.IsNarrow)
         {
             NarrowHeads.Attend(q, heads.RowWidth, rows, position, seen.KeysT, seen.Values, seen.Columns, seen.Scores, heads, @out,
@@ -148,6 +152,14 @@ internal static unsafe partial class Attention
             seen.Values + (long)from * padded, padded, padded, result, padded);
         for (var r = 0; r < rows; r++)
             Simd.CopyScaled(@out + (long)r * heads.QueryWidth, inverse[r], result + r * padded, dim);
+    }
+
+    // One layer's attention over a long sequence can take longer than a device may be silent.
+    // Early rows are quick, and workers would only compete for the counter there.
+    private static void ShowProgress(int position)
+    {
+        if (position >= LongSequence)
+            Progress.Advance();
     }
 
     /// <summary>Unscaled scores of up to four rows against the first <paramref name="visible"/> keys; rows past <paramref name="rows"/>

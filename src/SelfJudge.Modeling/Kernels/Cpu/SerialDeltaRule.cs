@@ -26,6 +26,7 @@ internal sealed unsafe class SerialDeltaRule : IDeltaRule
         var held = states?.Select(state => (nint)Ops.Address(state)).ToArray();
         KernelTeam.ForEach(heads.ValueHeads * heads.Strips, index =>
         {
+            Progress.Advance();
             var strip = new Strip(heads, index);
             var fresh = Scratch.Open(strip.Floats).Take(strip.Floats);
             for (var i = 0; i < chains.Length; i++)
@@ -59,6 +60,7 @@ internal sealed unsafe class SerialDeltaRule : IDeltaRule
 
     private static void Backward(Strip strip, DeltaHeads heads, Chain chain, float* rows, float* dOut, float* dRows)
     {
+        Progress.Advance();
         int length = chain.Rows.Length, stretches = (length + Stretch - 1) / Stretch;
         long size = strip.Floats;
         var scratch = Scratch.Open((stretches + Stretch + 2) * size);
