@@ -61,7 +61,11 @@ internal sealed record ClusterView(DateTimeOffset At, string Version, DeviceTime
             (spent.Judging, recent.Judging, Bottleneck.Judging), (spent.Training, recent.Training, Bottleneck.Training),
         ];
         var isIdle = hosts.TrueForAll(host => DeviceTime.Of([host], RecentSeconds).Idle > MostlyIdle);
-        var bottleneck = isIdle ? Bottleneck.None : works.Where(work => work.Lately >= LeastBusy).MaxBy(work => work.Share).Work;
+        // But in a run's steps the kinds of work take turns, and a turn can last longer than those seconds.
+        var takeTurns = reports.SelectMany(report => report.Rates).Any(rate => rate.Steps > 0
+            && jobs.Any(job => job.Id == rate.Job && job is { IsActive: true, Waiting: null }));
+        var current = works.Where(work => takeTurns || work.Lately >= LeastBusy);
+        var bottleneck = isIdle ? Bottleneck.None : current.MaxBy(work => work.Share).Work;
         // A prompt's tournament may be on another silo.
         var rounds = reports.SelectMany(r => r.Rounds).DistinctBy(round => round.Key).ToDictionary();
         PromptCell[] prompts = [.. reports.SelectMany(r => r.Prompts).DistinctBy(p => p.Key)

@@ -59,6 +59,18 @@ public sealed class ClusterViewTests
         Assert.Equal("The cluster is idle: no device has work.", View([Sampling, .. Enumerable.Repeat(Idle, 5)]).Conclusion);
     }
 
+    [Theory]
+    [InlineData(Abstractions.RunState.Running, "Sampling")]
+    [InlineData(Abstractions.RunState.Cancelled, "Training")]
+    public void The_bottleneck_does_not_follow_the_phases_of_a_running_step(Abstractions.RunState state, string work)
+    {
+        var silos = View([.. Enumerable.Repeat(Sampling, 20), .. Enumerable.Repeat(Training, 8)]).Silos;
+        var report = new ActivityReport(silos[0].Report!, [], [], [new JobRates("run", 0, 0, 0, 0, Steps: 0.03)], []);
+        var run = new JobSummary("run", JobKind.Run, "run", state, "", 2, 24, null, null);
+
+        Assert.Equal(work, $"{ClusterView.Of(_time.GetUtcNow(), silos, [report], [run]).Bottleneck}");
+    }
+
     [Fact]
     public void A_job_is_not_given_the_bottleneck_of_another_and_mostly_idle_devices_have_none()
     {
