@@ -18,7 +18,7 @@ internal static class LabelView
     {
         Console.WriteLine($"label at {page}");
         if (!Console.IsOutputRedirected)
-            Browser.Open(page);
+            _ = Browser.TryOpen(page);
     }
 
     /// <summary>Null if no person has been asked, or the folder is on another machine.</summary>
