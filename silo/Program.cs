@@ -1,4 +1,8 @@
 using System.CommandLine;
+using System.CommandLine.Help;
 using SelfJudge.Hosting;
+using SelfJudge.Silo;
 
-return await SiloCommand.Run(SiloCommand.Define(new RootCommand(SiloCommand.Description)), [], args);
+var root = SiloCommand.Define(new RootCommand(SiloCommand.Description));
+root.Options.OfType<HelpOption>().Single().Action = new SiloHelp();
+return await SiloCommand.Run(root, [], args);

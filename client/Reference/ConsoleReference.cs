@@ -1,7 +1,7 @@
 using System.CommandLine;
-using System.CommandLine.Help;
 using System.Globalization;
 using System.Text;
+using SelfJudge.CommandLine;
 
 namespace SelfJudge.Client.Reference;
 
@@ -14,9 +14,9 @@ internal static class ConsoleReference
     {
         List<Command> commands = [.. Leaves(root).Where(command => command.Name != "silo")];
         // An option can mean different things in different commands. Only its most frequent meaning is listed as common.
-        List<Row> common =
+        List<HelpRow> common =
         [
-            .. commands.SelectMany(OptionRows).GroupBy(row => row.Name)
+            .. commands.SelectMany(HelpRow.OfOptions).GroupBy(row => row.Name)
                 .Select(rows => rows.CountBy(row => row).MaxBy(meaning => meaning.Value)).Where(meaning => meaning.Value > 1)
                 .Select(meaning => meaning.Key).OrderBy(row => row.Name, StringComparer.Ordinal),
         ];
@@ -39,7 +39,7 @@ internal static class ConsoleReference
             except that `evaluate ifeval` samples in its own way.
 
             """);
-        page.Append(Header).AppendJoin("", common);
+        page.Append(Header).AppendJoin("", common.Select(Line));
         foreach (var command in commands)
             Append(page, command, common);
         return page.ToString();
@@ -49,31 +49,25 @@ internal static class ConsoleReference
         command.Subcommands.Where(c => !c.Hidden)
             .SelectMany(c => c.Subcommands.Count == 0 ? [c] : c.Action is null ? Leaves(c) : Leaves(c).Prepend(c));
 
-    private static IEnumerable<Option> OptionsOf(Command command) => command.Options.Where(o => !o.Hidden && o is not HelpOption);
-
-    public static IEnumerable<Row> OptionRows(Command command) => OptionsOf(command).Select(o =>
-        new Row(o.Name, Value(o), o.Description, o.Required ? "required" : Default(o.HasDefaultValue, o.GetDefaultValue)));
-
-    public static IEnumerable<Row> ArgumentRows(Command command) =>
-        command.Arguments.Select(a => new Row(a.Name.ToUpperInvariant(), "", a.Description, Default(a.HasDefaultValue, a.GetDefaultValue)));
-
     public static string UsageOf(Command command)
     {
+        var options = HelpRow.OfOptions(command).ToList();
         List<string> usage = [PathOf(command), .. command.Arguments.Select(Usage),
-            .. OptionsOf(command).Where(o => o.Required).Select(o => $"{o.Name} {Value(o)}")];
-        if (OptionsOf(command).Any(o => !o.Required))
+            .. options.Where(row => row.IsRequired).Select(row => row.Usage)];
+        if (options.Exists(row => !row.IsRequired))
             usage.Add("[options]");
         return string.Join(' ', usage);
     }
 
-    private static void Append(StringBuilder page, Command command, List<Row> common)
+    private static void Append(StringBuilder page, Command command, List<HelpRow> common)
     {
         page.Append(CultureInfo.InvariantCulture,
             $"\n## {PathOf(command)}\n\n`selfjudge {UsageOf(command)}`\n\n{Markdown.Text(command.Description ?? "")}\n");
-        List<Row> own = [.. ArgumentRows(command), .. OptionRows(command).Except(common)];
+        List<HelpRow> own = [.. HelpRow.OfArguments(command), .. HelpRow.OfOptions(command).Except(common)];
         if (own.Count > 0)
-            page.Append(Header).AppendJoin("", own);
-        if (OptionRows(command).Intersect(common).Select(row => $"`{row.Name}`").ToList() is { Count: > 0 } shared)
+            page.Append(Header).AppendJoin("", own.Select(Line));
+        var shared = HelpRow.OfOptions(command).Intersect(common).Select(row => $"`{row.Name}`").ToList();
+        if (shared.Count > 0)
             page.Append(CultureInfo.InvariantCulture, $"\n[Common options](#common-options): {string.Join(", ", shared)}.\n");
     }
 
@@ -87,22 +81,6 @@ internal static class ConsoleReference
         return argument.Arity.MinimumNumberOfValues == 0 ? $"[{name}]" : name;
     }
 
-    private static string Value(Option option) => option.Arity.MaximumNumberOfValues == 0 || option.ValueType == typeof(bool) ? ""
-        : option.AllowMultipleArgumentsPerToken ? $"{ValueName(option)}..." : ValueName(option);
-
-    private static string ValueName(Option option) => option.Name.TrimStart('-').ToUpperInvariant();
-
-    // An empty list and a switch that is off have no default worth showing.
-    private static string Default(bool has, Func<object?> value) => (has ? value() : null) switch
-    {
-        null or false => "",
-        string text => $"`{text}`",
-        System.Collections.IEnumerable => "",
-        var known => $"`{Convert.ToString(known, CultureInfo.InvariantCulture)}`",
-    };
-
-    public sealed record Row(string Name, string Placeholder, string? Meaning, string ByDefault)
-    {
-        public override string ToString() => $"| `{$"{Name} {Placeholder}".TrimEnd()}` | {Markdown.Cell(Meaning ?? "")} | {ByDefault} |\n";
-    }
+    private static string Line(HelpRow row) =>
+        $"| `{row.Usage}` | {Markdown.Cell(row.Meaning ?? "")} | {row.ByDefault} |\n";
 }

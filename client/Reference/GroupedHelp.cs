@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Invocation;
+using SelfJudge.CommandLine;
 
 namespace SelfJudge.Client.Reference;
 
@@ -8,8 +9,6 @@ internal sealed record CommandGroup(string Title, IReadOnlyList<Command> Command
 /// <summary>The console's help, made for 80 columns: its commands in groups, or one command with an example and its options.</summary>
 internal sealed class GroupedHelp(IReadOnlyList<CommandGroup> groups) : SynchronousCommandLineAction
 {
-    private const int Width = 79, Indent = 16, Below = 6;
-
     public override bool ClearsParseErrors => true;
 
     public override int Invoke(ParseResult parseResult)
@@ -30,15 +29,14 @@ internal sealed class GroupedHelp(IReadOnlyList<CommandGroup> groups) : Synchron
         }
         output.WriteLine("\nOptions:");
         foreach (var option in root.Options)
-            Write(output, option.Name, option.Description!);
+            HelpText.Write(output, option.Name, option.Description!);
         output.WriteLine($"\n'{root.Name} COMMAND --help' shows a command's options.");
         return 0;
     }
 
     private static void Describe(TextWriter output, Command command, string program)
     {
-        output.WriteLine("Description:");
-        Write(output, "", command.Description!, 2);
+        HelpText.Describe(output, command);
         output.WriteLine($"\nUsage:\n  {program} {ConsoleReference.UsageOf(command)}{(command.Subcommands.Count > 0 ? " [command]" : "")}");
         output.WriteLine($"\nExample:\n  {program} {Examples.Of(ConsoleReference.PathOf(command))}");
         if (command.Subcommands.Count > 0)
@@ -46,40 +44,9 @@ internal sealed class GroupedHelp(IReadOnlyList<CommandGroup> groups) : Synchron
         foreach (var inner in command.Subcommands.Where(inner => !inner.Hidden))
             List(output, inner);
         foreach (var group in OptionGroups.Of(command))
-            List(output, group);
-    }
-
-    private static void List(TextWriter output, OptionGroup group)
-    {
-        output.WriteLine($"\n{group.Title}:");
-        foreach (var row in group.Rows)
-        {
-            var byDefault = row.ByDefault switch
-            {
-                "" or "``" => "",
-                ['`', .. var value, '`'] => $"  [default: {value}]",
-                var word => $"  [{word}]",
-            };
-            output.WriteLine($"  {row.Name} {row.Placeholder}".TrimEnd() + byDefault);
-            Write(output, "", row.Meaning ?? "", Below);
-        }
+            HelpText.List(output, group);
     }
 
     private static void List(TextWriter output, Command command) =>
-        Write(output, command.Name, command.Description!.Split(". ")[0].TrimEnd('.') + ".");
-
-    private static void Write(TextWriter output, string name, string text, int indent = Indent)
-    {
-        var line = $"  {name}".TrimEnd().PadRight(indent - 1);
-        foreach (var word in text.Split(' '))
-        {
-            if (line.Length + 1 + word.Length > Width)
-            {
-                output.WriteLine(line);
-                line = new string(' ', indent - 1);
-            }
-            line += " " + word;
-        }
-        output.WriteLine(line);
-    }
+        HelpText.Write(output, command.Name, command.Description!.Split(". ")[0].TrimEnd('.') + ".");
 }

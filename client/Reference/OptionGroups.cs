@@ -1,10 +1,8 @@
 using System.CommandLine;
 using SelfJudge.CommandLine;
-using static SelfJudge.Client.Reference.ConsoleReference;
+using SelfJudge.Hosting;
 
 namespace SelfJudge.Client.Reference;
-
-internal sealed record OptionGroup(string Title, IReadOnlyList<Row> Rows);
 
 /// <summary>Orders a command's help: the few options that most users need, and then the rest by topic.</summary>
 internal static class OptionGroups
@@ -31,29 +29,8 @@ internal static class OptionGroups
         ["judge"] = "--model --prompt --a --b",
         ["score"] = "--model --adapter --data --out",
         ["cluster up"] = "--silos --devices --detach --open --port",
-        ["silo"] = "--config --model-host --no-model-host --device",
+        ["silo"] = SiloCommand.MainOptions,
     };
-
-    /// <summary>An option that no topic names comes last, under "Other options".</summary>
-    public static IReadOnlyList<(string Title, string Names)> Topics { get; } =
-    [
-        ("Input and output", "--columns --questions --answers --judgments --references --gamed --limit "
-            + "--max-length --short --separator --json"),
-        ("Training", "--kl --top-layers --recipe --set --print --jsft --lora --epochs"),
-        ("Model", "--adapter --strength --strength-b --template --no-template --thinking"),
-        ("Sampling", "--samples --max-new-tokens --temperature --top-p --top-k --min-p --seed --stop --json-schema "
-            + "--frequency-penalty --presence-penalty --repetition-penalty --generation-config"),
-        ("Judging", "--grader --teacher --labels --judge-form --judge-template --judge-prompts --inconsistent "
-            + "--probe --reader --relevance --prior-weight --prior-of --prior-per"),
-        ("Hosted judge", "--judge-model --judge-key-env --judge-requests --judge-timeout"),
-        ("Serving", "--serve --max-requests --request-timeout"),
-        ("Pages", "--open --keep --port"),
-        ("Device", "--device --dtype --workers --simulated-speed"),
-        ("Network", "--listen --advertise --silo-port --gateway-port --http-port"),
-        ("Access", "--tokens --runs-root --models-root"),
-        ("Cluster", "--cluster --detach --clustering --primary --storage --redis --postgres --cluster-id "
-            + "--tls-cert --tls-key --tls-ca"),
-    ];
 
     /// <summary>These come before the shared topics, because a name such as --keep means something else here.</summary>
     public static IReadOnlyList<(string Command, string Title, string Names)> OwnTopics { get; } =
@@ -68,21 +45,8 @@ internal static class OptionGroups
 
     public static IEnumerable<OptionGroup> Of(Command command)
     {
-        var path = PathOf(command);
-        var verbose = CommandLineProgram.Verbose;
-        List<Row> left = [.. OptionRows(command), new(verbose.Name, "", verbose.Description, "")];
-        List<OptionGroup> groups = [new("Arguments", [.. ArgumentRows(command)])];
-        if (Main.TryGetValue(path, out var main))
-        {
-            var own = OwnTopics.Where(topic => topic.Command == path).Select(topic => (topic.Title, topic.Names));
-            foreach (var (title, names) in own.Concat(Topics).Prepend(("Main options", main)))
-            {
-                List<Row> rows = [.. names.Split(' ').SelectMany(name => left.Where(row => row.Name == name))];
-                left.RemoveAll(rows.Contains);
-                groups.Add(new(title, rows));
-            }
-        }
-        groups.Add(new(main is null ? "Options" : "Other options", left));
-        return groups.Where(group => group.Rows.Count > 0);
+        var path = ConsoleReference.PathOf(command);
+        var own = OwnTopics.Where(topic => topic.Command == path).Select(topic => (topic.Title, topic.Names));
+        return OptionGroup.Of(command, Main.GetValueOrDefault(path), own);
     }
 }

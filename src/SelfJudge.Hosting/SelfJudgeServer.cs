@@ -162,7 +162,7 @@ public sealed class SelfJudgeServer : IAsyncDisposable
         if (store is not null)
             await store.BeforeJoining(cancellation);
         _ = _app.Services.GetServices<RegisteredGrader>(); // a wrong one must stop the silo before it joins
-        await _app.StartAsync(cancellation);
+        await Join(cancellation);
         store?.AfterJoining();
         // What a model host does is to be seen before, and without, a run that trains on it.
         _ = _app.Services.GetRequiredService<RunInstruments>();
@@ -192,8 +192,24 @@ public sealed class SelfJudgeServer : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         _ports.Dispose();
-        await _app.StopAsync();
+        // Orleans refuses to stop a silo that has not finished starting. That error would hide why it has not.
+        var hasStarted = _app.Lifetime.ApplicationStarted.IsCancellationRequested;
+        await _app.StopAsync()
+            .ConfigureAwait(hasStarted ? ConfigureAwaitOptions.None : ConfigureAwaitOptions.SuppressThrowing);
         await _app.DisposeAsync();
+    }
+
+    private async Task Join(CancellationToken cancellation)
+    {
+        try
+        {
+            await _app.StartAsync(cancellation);
+        }
+        catch (OrleansException e) when (cancellation.IsCancellationRequested)
+        {
+            // Orleans reports a cancelled start as the failure of whatever it was trying.
+            throw new OperationCanceledException("the silo was stopped while it started", e, cancellation);
+        }
     }
 
     private async Task TryPrimary(IPEndPoint primary, CancellationToken cancellation)

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using SelfJudge.Client.Reference;
+using SelfJudge.CommandLine;
 
 namespace SelfJudge.Client.Tests;
 
@@ -39,7 +40,7 @@ public sealed class HelpTests
         var commands = All();
         var everyName = commands.Values.SelectMany(NamesOf).ToList();
         Assert.All(OptionGroups.Main, main => Assert.Empty(main.Value.Split(' ').Except(NamesOf(commands[main.Key]))));
-        Assert.All(OptionGroups.Topics, topic => Assert.Empty(topic.Names.Split(' ').Except(everyName)));
+        Assert.All(OptionGroup.Topics, topic => Assert.Empty(topic.Names.Split(' ').Except(everyName)));
         Assert.All(OptionGroups.OwnTopics,
             topic => Assert.Empty(topic.Names.Split(' ').Except(NamesOf(commands[topic.Command]))));
     }

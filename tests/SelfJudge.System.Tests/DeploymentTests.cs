@@ -60,7 +60,7 @@ public sealed partial class DeploymentTests
                 .SelectMany(f => Key().Matches(File.ReadAllText(f)).Select(m => m.Groups[1].Value)))
             .Distinct().ToList();
         Assert.Contains("redis", given);
-        Assert.All(given, option => Assert.Contains($"  --{option} ", help, StringComparison.Ordinal));
+        Assert.All(given, option => Assert.Matches($"(?m)^  --{option}( |$)", help));
     }
 
     private static IEnumerable<string> Files(string pattern) => Directory.EnumerateFiles(Deploy, pattern, SearchOption.AllDirectories);

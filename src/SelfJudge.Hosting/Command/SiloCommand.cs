@@ -25,6 +25,9 @@ internal sealed class SiloCommand
     public const string Description = "Run a silo with grains and a model host. Every option can also come from the environment: "
         + "SELFJUDGE__SILO_PORT=11111 means --silo-port 11111.";
 
+    /// <summary>The options with which its help begins.</summary>
+    public const string MainOptions = "--config --model-host --no-model-host --device";
+
     private static readonly TimeSpan ProbePatience = TimeSpan.FromSeconds(5);
 
     private readonly Option<int> _siloPort = Port("--silo-port", "The port for other silos; 0 picks a free one.");
@@ -88,7 +91,14 @@ internal sealed class SiloCommand
         using var told = store is null && !isSupervised ? default : stop.Token.Register(() => _ = EndInTime(store, time));
         if (isSupervised)
             server.Services.GetRequiredService<GrainActivity>().Happened += Console.WriteLine;
-        await server.StartAsync(stop.Token);
+        try
+        {
+            await server.StartAsync(stop.Token);
+        }
+        catch (OperationCanceledException) when (isSupervised && stop.IsCancellationRequested)
+        {
+            return;
+        }
         Announce(server);
         var stopped = server.WaitForShutdownAsync(stop.Token);
         // Only the end of its process frees a device that hangs; others can then do its work, or it is started anew.
