@@ -39,6 +39,7 @@ public sealed class SelfJudgeServer : IAsyncDisposable
 
     private readonly WebApplication _app;
     private readonly ReservedPorts _ports;
+    private bool _hasJoined;
 
     private SelfJudgeServer(WebApplication app, ServerOptions options, ReservedPorts ports)
     {
@@ -193,9 +194,8 @@ public sealed class SelfJudgeServer : IAsyncDisposable
     {
         _ports.Dispose();
         // Orleans refuses to stop a silo that has not finished starting. That error would hide why it has not.
-        var hasStarted = _app.Lifetime.ApplicationStarted.IsCancellationRequested;
         await _app.StopAsync()
-            .ConfigureAwait(hasStarted ? ConfigureAwaitOptions.None : ConfigureAwaitOptions.SuppressThrowing);
+            .ConfigureAwait(_hasJoined ? ConfigureAwaitOptions.None : ConfigureAwaitOptions.SuppressThrowing);
         await _app.DisposeAsync();
     }
 
@@ -204,6 +204,7 @@ public sealed class SelfJudgeServer : IAsyncDisposable
         try
         {
             await _app.StartAsync(cancellation);
+            _hasJoined = true;
         }
         catch (OrleansException e) when (cancellation.IsCancellationRequested)
         {
