@@ -99,7 +99,7 @@ def train(run: Path, stage: Row, style: Style, seed: int) -> None:
     labels = (preference(*sorted((a, b), key=lambda row: -style(row["answer"])))
               for a, b in sample_pairs(f"labelled-{seed}", model, prompts[:LABELS], seed) if style(a["answer"]) != style(b["answer"]))
     recipe = {
-        "name": "styles", "seed": seed, "revision": 4, "keep_checkpoints": 100, "stages": [{**STAGE, **stage}],
+        "name": "styles", "seed": seed, "revision": 5, "keep_checkpoints": 100, "stages": [{**STAGE, **stage}],
         "data": {"pairs": str(write(folder / f"{run.name}.labels.jsonl", labels)),
                  "prompts": str(write(folder / f"free-{seed}.jsonl", prompts[LABELS:]))},
         "model": {"path": str(model), "dialogue_template": "auto", "max_length": 512},
