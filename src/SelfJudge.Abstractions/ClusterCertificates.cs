@@ -117,6 +117,8 @@ public sealed class ClusterCertificates : Credentials
                 var tls = (SslServerAuthenticationOptions)options.SslServerAuthenticationOptions;
                 tls.CertificateChainPolicy = Trust();
                 tls.ServerCertificateContext = _chain;
+                // A caller that resumes a session does not send its issuers again, and would be refused.
+                tls.AllowTlsResume = false;
                 if (_chain is not null)
                     tls.ServerCertificateSelectionCallback = null;
             },

@@ -26,6 +26,9 @@ public sealed class CertificateChainTests : IDisposable
         await silo.StartAsync();
         var gateway = new IPEndPoint(IPAddress.Loopback, silo.Options.GatewayPort);
         var credentials = Open(ClusterCertificates.ClientName, "root");
+        // A resumed TLS session brings no issuers. Orleans' retries would hide that it is refused.
+        for (var connection = 0; connection < 5; connection++)
+            await credentials.Try(gateway, TestContext.Current.CancellationToken);
         using var client = await new ClusterConnection(gateway, null, "", credentials, TimeProvider.System).Open();
         await client.StopAsync();
 
