@@ -112,6 +112,15 @@ public sealed class HostedJudgeTests : HttpMessageHandler
         Assert.InRange(_asked.Count, requests, 1.3 * requests + 200);
     }
 
+    [Fact]
+    public async Task A_short_retry_after_does_not_shorten_the_patience()
+    {
+        _retryAfter = 1;
+        _answer = _ => _asked.Count > 1 && Now < 100 ? (503, "restarting") : (200, Verdict);
+        await PostAll(2, 1);
+        Assert.InRange(Now, 100, 200);
+    }
+
     [Theory]
     [InlineData(1, 50, 60)]
     [InlineData(60, 300, 5)]

@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using System.Text;
 using Polly;
 using Polly.Retry;
@@ -21,7 +22,11 @@ internal sealed class HostedClient : IDisposable
     private static readonly TimeSpan LongestStall = TimeSpan.FromMinutes(3), NotePeriod = TimeSpan.FromSeconds(30);
 
     // A redirect would take the key and the texts to an address that nobody named.
-    private static readonly SocketsHttpHandler Connections = new() { AllowAutoRedirect = false };
+    private static readonly SocketsHttpHandler Connections = new()
+    {
+        AllowAutoRedirect = false,
+        PooledConnectionLifetime = TimeSpan.FromMinutes(5), // so that a busy client notices a change in DNS
+    };
 
     private readonly string? _key;
     private readonly TimeProvider _time;
@@ -81,15 +86,21 @@ internal sealed class HostedClient : IDisposable
     private RetryStrategyOptions<HostedReply> AfterFailures(string server) => new()
     {
         MaxRetryAttempts = Retries,
-        Delay = TimeSpan.FromSeconds(0.5),
-        BackoffType = DelayBackoffType.Exponential,
         ShouldHandle = attempt =>
             new(attempt.Outcome.Result is { Failure: HostedFailure.Passing, IsRateLimit: false } reply
             && (_hasAnswered || attempt.AttemptNumber < (reply.Status == 0 ? RetriesInSilence : RetriesAtFirst))),
-        DelayGenerator = attempt => new(attempt.Outcome.Result!.Wait),
+        DelayGenerator = attempt => new(Pause(attempt.AttemptNumber, attempt.Outcome.Result!.Wait)),
         OnRetry = retry => Note(retry.RetryDelay > TimeSpan.FromSeconds(1) || retry.Duration > NotePeriod,
             $"the judge at {server} is asked again: {retry.Outcome.Result!.Text}"),
     };
+
+    // A server may lengthen a pause, but not shorten it. The jitter keeps requests from coming back all at once.
+    private static TimeSpan Pause(int attempt, TimeSpan? asked)
+    {
+        var jitter = 1 + RandomNumberGenerator.GetInt32(100) / 1000.0;
+        var backoff = TimeSpan.FromSeconds(0.5 * Math.Pow(2, attempt) * jitter);
+        return asked > backoff ? asked.Value : backoff;
+    }
 
     // A request may lose to the others any number of times. It gives up only when none gets through.
     private RetryStrategyOptions<HostedReply> AfterRateLimits(string server) => new()
