@@ -25,6 +25,22 @@ public sealed class EveryRowTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Theory]
+    [InlineData("#,prompt,type", ',')]
+    [InlineData("#;prompt;type", ';')]
+    [InlineData("# ,prompt,type", ',')]
+    [InlineData("#id\tprompt\ttype", '\t')]
+    [InlineData("# of row,prompt,type", ',')]
+    [InlineData("# exported today\n#,prompt,type", ',')]
+    [InlineData("# columns: n,prompt,type\nn,prompt,type", ',')]
+    public void A_header_may_begin_like_a_comment(string header, char separator)
+    {
+        var rows = "1,Write a poem,instruction\n2,Why?,question\n".Replace(',', separator);
+        File.WriteAllText(_folder.In("a.csv"), $"{header}\n{rows}");
+        var read = PreferenceFiles.StreamQuestions(_folder.In("a.csv"), new DataReport(), null, false, isBatch: true);
+        Assert.Equal(["Write a poem", "Why?"], read.Select(row => row.Prompt[^1].Content));
+    }
+
+    [Theory]
     [MemberData(nameof(Formats))]
     public async Task Rows_in_are_rows_used_plus_rows_counted(string name)
     {

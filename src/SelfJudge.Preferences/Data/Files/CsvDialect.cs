@@ -26,6 +26,8 @@ internal sealed record CsvDialect(string File, char Delimiter)
         {
             if (TableHeader.Find(dialect.Records(), layouts) is not { } header)
                 continue;
+            if (dialect.FindHeaderInComments(header, layouts) is { } hashed)
+                return (dialect with { HasCommentsOnTop = false }, hashed);
             if (header.Titles == 0)
                 return (dialect, header);
             if (best is null || header.Place < best.Value.Header.Place)
@@ -74,6 +76,21 @@ internal sealed record CsvDialect(string File, char Delimiter)
         var likeliest = first.Any(Delimiters.Contains) ? Delimiters.MaxBy(d => first.AsSpan().Count(d)) : byName;
         var dialects = Delimiters.Prepend(likeliest).Distinct().Select(delimiter => new CsvDialect(file, delimiter));
         return dialects.Concat(dialects.Select(dialect => dialect with { HasCommentsOnTop = false }));
+    }
+
+    // Below a header that begins with #, a row with a cell such as "question" looks like the header.
+    private TableHeader? FindHeaderInComments(TableHeader below, RowLayouts layouts)
+    {
+        var comments = below.Above.Index().Where(line => line.Item.IsComment).Select(line => line.Index).ToList();
+        if (comments is not [.., var last])
+            return null;
+        var header = TableHeader.Find((this with { HasCommentsOnTop = false }).Records().Take(last + 1), layouts);
+        var others = below.Record.Names();
+        if (header?.Place != last || header.Record.Names() is not [_, _, ..] names || names.Length != others.Length)
+            return null;
+        // A comment may well list the columns.
+        var repeatsNames = names.Zip(others).Any(both => both.First == both.Second);
+        return names[0] == "#" || !repeatsNames ? header : null;
     }
 
     // Many programs write tabs without quoting. Such a file has lines of equally many cells, and unreadable quotes.
