@@ -80,16 +80,27 @@ public sealed class RunRemoval
             var isUnfinished = !File.Exists(other.Result);
             var waits = !keepsResult && !File.Exists(other.Lineage) && recipe.Continues is { Run: var earlier }
                 && RunId.RealPath(earlier) == RunId.RealPath(_run.Path);
-            var last = recipe.Stages[^1];
-            var standsOnStart = recipe.AdapterOf(last) is not null && recipe.BaseOf(last) is null;
-            if (waits || (isUnfinished || standsOnStart) && IsRemoved(recipe.Model.Path))
+            if (waits || PathsNeeded(recipe, isUnfinished).Any(IsRemoved))
                 throw new RunFolderException($"the run in {other.Path} still needs the model of {_run.Name}: "
                     + (waits ? "let it begin, or delete it first" : "delete that run first, or keep this one"));
         }
     }
 
-    private bool IsRemoved(string? path) => path is not null
-        && _paths.Exists(removed => AsFolder(path).StartsWith(AsFolder(removed), StringComparison.Ordinal));
+    // A finished run still answers, judges and can be continued.
+    private static IEnumerable<string> PathsNeeded(Recipe recipe, bool isUnfinished)
+    {
+        var last = recipe.Stages[^1];
+        var standsOnStart = recipe.AdapterOf(last) is not null && recipe.BaseOf(last) is null;
+        return RecipePaths.Of(recipe).Where(named => isUnfinished || named.Key switch
+        {
+            "model.path" => standsOnStart || recipe.ProbeReader is JudgeRef.Start,
+            "judge.probe.from" => false,
+            var key => !key.StartsWith("data.", StringComparison.Ordinal),
+        }).Select(named => named.Key == "judge.probe.from" ? Path.Combine(named.Path, ProbeFile.Name) : named.Path);
+    }
+
+    private bool IsRemoved(string path) =>
+        _paths.Exists(removed => AsFolder(path).StartsWith(AsFolder(removed), StringComparison.Ordinal));
 
     private static string AsFolder(string path) => RunId.RealPath(path) + Path.DirectorySeparatorChar;
 }

@@ -87,6 +87,21 @@ public sealed class RunRemovalTests : IDisposable
         Record.Exception(() => new RunRemoval(new RunFolder(_folder.In(run)), keepsResult: false)) is { } refusal
             ? Assert.IsType<RunFolderException>(refusal).Message : null;
 
+    [Theory]
+    [InlineData("judge.probe.reader", true, true)]
+    [InlineData("stages.0.judge", true, true)]
+    [InlineData("stages.0.judge", false, true)]
+    [InlineData("judge.probe.from", false, true)]
+    [InlineData("judge.probe.from", true, false)]
+    public void A_model_stays_in_any_role_that_a_run_still_needs(string key, bool isFinished, bool stays)
+    {
+        var model = Directory.CreateDirectory(Path.Combine(Write("first", Plain).Path, "final")).FullName;
+        var next = Write("next", RecipeFile.With(Plain, "next", ["judge.form=probe", $"{key}='{model}'"]));
+        if (isFinished)
+            File.WriteAllText(next.Result, "");
+        Assert.Equal(stays, Refusal("first") is not null);
+    }
+
     private RunFolder Write(string name, Recipe recipe)
     {
         var run = new RunFolder(_folder.In(name));
