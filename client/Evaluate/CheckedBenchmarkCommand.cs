@@ -72,8 +72,11 @@ internal sealed class CheckedBenchmarkCommand(CheckedBenchmark benchmark)
             throw new UserError($"--answers and {unused.Name} contradict each other: given answers are scored without a model");
         var answerer = parse.GetValue(_answers) is null ? AnswererOf(parse) : null;
         var baseline = ScoreOf(parse.GetValue(_baseline));
-        var folder = parse.GetValue(_output) ?? (answerer is null ? null : Path.Combine("evaluations",
-            $"{benchmark.Name}-{Answerer.HashOf(answerer.Job + string.Join('\n', questions.Select(q => (q.Key, q.Prompt))))[..8]}"));
+        var asked = string.Join('\n', questions.Select(q => (q.Key, q.Prompt)));
+        string FolderOf(Answerer of) =>
+            Path.Combine("evaluations", $"{benchmark.Name}-{Answerer.HashOf(of.Job + asked)[..8]}");
+        var folder = parse.GetValue(_output) ?? (answerer is null ? null
+            : FolderOf(Directory.Exists(FolderOf(answerer.Earlier)) ? answerer.Earlier : answerer));
         if (folder is not null)
             Prepare(folder, parse);
         var score = ScoreOf(parse.GetValue(_answers)) ?? await Ask(parse, questions, answerer!, folder!, cancellation);

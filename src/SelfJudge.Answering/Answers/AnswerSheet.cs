@@ -37,9 +37,11 @@ internal sealed class AnswerSheet
     /// <param name="isJudged">Whether the samples of a question play their tournament.</param>
     public AnswerSheet(IReadOnlyList<SheetQuestion> questions, string file, bool isJudged = true)
     {
-        _questions = questions;
         _isJudged = isJudged;
-        _sheet = new([.. questions.Select(q => (q.Key, JobOf(q)))], file, "answer");
+        var first = File.Exists(file) ? File.ReadLines(file).FirstOrDefault("") : "";
+        var earlier = questions.Select(question => question with { Answerer = question.Answerer.Earlier }).ToList();
+        _questions = earlier.Exists(q => first.Contains(JobOf(q), StringComparison.Ordinal)) ? earlier : questions;
+        _sheet = new([.. _questions.Select(q => (q.Key, JobOf(q)))], file, "answer");
     }
 
     /// <summary>For questions of one turn that are all answered in the same way.</summary>

@@ -17,12 +17,15 @@ internal sealed class Answerer(SubmittedModel model, SamplingOptions sampling, i
     /// <summary>The hash of all that decides an answer: the model as it is in its folder, templates, sampling, seed and prior.</summary>
     public string Job { get; } = HashOf(JsonSerializer.Serialize(new
     {
-        Models = model.Chain.Select(c => c.Id),
+        Models = model.Chain.Select(model.InJob),
         JudgeTemplates = model.JudgeTemplates.Select(ContentOf),
         sampling = Hashed(sampling),
         samples,
         seed,
     }) + Hashed(prior, model) + model.GradersText + Newer(model));
+
+    /// <summary>The same, with the job's hash as version 0.4.0 made it.</summary>
+    public Answerer Earlier => field ??= new(model with { HasEarlierJob = true }, sampling, samples, seed, prior);
 
     /// <summary>The job as the first release named it. Null with a prior or graders, which that release did not have.</summary>
     /// <param name="template">A dialogue template in place of the model's.</param>
@@ -88,7 +91,7 @@ internal sealed class Answerer(SubmittedModel model, SamplingOptions sampling, i
         return JsonSerializer.Serialize(new
         {
             prior = new { prior.Weight, prior.Of, prior.Per, prior.IsUsed },
-            Reference = prior.Of == PriorModel.Reference ? model.Reference[^1].Id : null,
+            Reference = prior.Of == PriorModel.Reference ? model.InJob(model.Reference[^1]) : null,
         });
     }
 }

@@ -1,19 +1,27 @@
 using SelfJudge.Answering.Models;
+using SelfJudge.Preferences.Data;
 
 namespace SelfJudge.Answering.Answers;
 
-/// <summary>A results file goes on under the probe's rules that it began with.</summary>
+/// <summary>A results file goes on under the probe's rules and the fingerprint that it began with.</summary>
 internal static class BegunJob
 {
     /// <param name="jobOf">The hash that the file's rows have if this model makes them.</param>
     public static SubmittedModel ModelOf(string file, SubmittedModel model, Func<SubmittedModel, string> jobOf)
     {
-        if (model.Probe is not { } probe)
-            return model;
-        var earlier = model with { Probe = probe.WithFirstRules() };
-        var job = jobOf(earlier);
-        var isBegun = new FileInfo(file) is { Exists: true, Length: > 0 }
-            && File.ReadLines(file).Any(line => line.Contains(job, StringComparison.Ordinal));
-        return isBegun ? earlier : model with { Probe = probe.WithLatestRules() };
+        var latest = model with { Probe = model.Probe?.WithLatestRules() };
+        var earlier = latest with { HasEarlierJob = true };
+        SubmittedModel[] versions = [latest, earlier, earlier with { Probe = model.Probe?.WithFirstRules() }];
+        return Array.Find(versions, version => Holds(file, jobOf(version))) ?? latest;
     }
+
+    private static bool Holds(string file, string job) => new[] { file, PackedAnswers.JournalOf(file) }
+        .Where(path => new FileInfo(path) is { Exists: true, Length: > 0 })
+        .SelectMany(TextsOf).Any(text => text.Contains(job, StringComparison.Ordinal));
+
+    private static IEnumerable<string> TextsOf(string file) =>
+        RowFiles.Ends(file, RowFiles.Workbook, RowFiles.Parquet) && !TextRows.HoldsJson(file)
+            ? RowFiles.Read(file, RowLayouts.Known with { KeepsRows = true, IsForAnswers = true }).Take(1)
+                .Select(row => $"{row.Value}")
+            : File.ReadLines(file);
 }

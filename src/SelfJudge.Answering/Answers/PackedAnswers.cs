@@ -35,9 +35,11 @@ internal sealed class PackedAnswers
                 : throw Foreign($"row {i + 1} has another prompt"));
     }
 
-    public string Journal => $"{_path}.unfinished.jsonl";
+    public string Journal => JournalOf(_path);
 
     private bool IsWorkbook => RowFiles.Ends(_path, RowFiles.Workbook);
+
+    public static string JournalOf(string path) => $"{path}.unfinished.jsonl";
 
     public IEnumerable<string> Lines(Func<string?> next) =>
         File.Exists(Journal) ? ResultLines.Read(Journal, next, isCsv: false) : _packed;

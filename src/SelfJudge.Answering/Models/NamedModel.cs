@@ -50,8 +50,8 @@ internal static class NamedModel
                     AdapterFolder.Check(folder, ModelFolder.ReadConfig(baseFolder));
         return model with
         {
-            Chain = WithContent(model.Chain),
-            Reference = WithContent(model.Reference),
+            Chain = ModelIds.WithContent(model.Chain),
+            Reference = ModelIds.WithContent(model.Reference),
             Probe = judgeTemplate is null ? ProbeFile.Find(model.Name) ?? model.Probe : null,
         };
     }
@@ -69,23 +69,6 @@ internal static class NamedModel
         ? "the folder holds no model (config.json), no adapter (adapter_config.json) and no run (recipe.yaml)"
         : $"{(File.Exists(named) ? "is a file" : "there is no such folder or run")}; name the folder of a model, of an adapter or of a "
             + $"run, or a run under {RunNames.Root}/, which 'runs' lists"));
-
-    // A host loads nothing under an id that it knows. So an id says what is behind it: folders are written anew, and put by
-    // other templates, while a host lives.
-    private static IReadOnlyList<ModelReference> WithContent(IReadOnlyList<ModelReference> chain)
-    {
-        var ids = new Dictionary<string, string>();
-        return [.. chain.Select(c =>
-            c with { Id = ids[c.Id] = $"{c.Id}#{ContentOf(c)}", BaseId = c.BaseId is null ? null : ids[c.BaseId] })];
-
-        static string ContentOf(ModelReference model)
-        {
-            var weights = model.Folder is null ? model.Initial!.ToString() : ModelFingerprint.Of(model.Folder);
-            var template = File.Exists(model.DialogueTemplate) ? File.ReadAllText(model.DialogueTemplate) : model.DialogueTemplate;
-            var content = $"{weights}\n{template}\n{model.MaxLength}\n{model.MaxActiveSequences}{model.Thinking}";
-            return Convert.ToHexStringLower(XxHash64.Hash(Encoding.UTF8.GetBytes(content)));
-        }
-    }
 
     private static SubmittedModel ResolveModel(string? named, string? dialogueTemplate, string? judgeTemplate, string? option)
     {

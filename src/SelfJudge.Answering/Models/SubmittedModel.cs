@@ -57,7 +57,14 @@ internal sealed record SubmittedModel(string Name, IReadOnlyList<ModelReference>
     public string JudgeId => Graders ?? (Probe is null ? Chain[^1].Id : Reader?.Id ?? BaseId);
 
     /// <summary>What its probe is, so that a file is not continued with another; empty without one.</summary>
-    public string ProbeText() => Probe?.ToJson() + Reader?.Id;
+    public string ProbeText() => Probe?.ToJson() + (Reader is null ? "" : InJob(Reader));
+
+    /// <summary>Whether it continues a file that knows its weights only by the earlier fingerprint.</summary>
+    [JsonIgnore]
+    public bool HasEarlierJob { get; init; }
+
+    /// <summary>How a job's hash names one of its parts.</summary>
+    public string InJob(ModelReference part) => ModelIds.InJob(part.Id, HasEarlierJob);
 
     /// <summary>Graders alone, which can only judge.</summary>
     public static SubmittedModel Of(IReadOnlyList<GraderRecipe> graders) => new SubmittedModel("", [], [], new()).GradedBy(graders);

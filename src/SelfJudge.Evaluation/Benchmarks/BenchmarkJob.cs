@@ -1,6 +1,7 @@
 using System.Text.Json;
 using SelfJudge.Answering;
 using SelfJudge.Answering.Answers;
+using SelfJudge.Answering.Models;
 using SelfJudge.Evaluation.Comparisons;
 using SelfJudge.Modeling.Files;
 using SelfJudge.Preferences.Sampling;
@@ -49,9 +50,12 @@ internal sealed class BenchmarkJob(JudgedBenchmark benchmark, IReadOnlyList<Open
     public async Task<IReadOnlyList<Mark>> Judge(IReadOnlyList<Contestant> models, Contestant? baseline, NamedJudge named, string judgeName,
         string prepared)
     {
-        var judging = JsonSerializer.Serialize<object[]>(
-            [benchmark.Name, named.Name, named.Source.Models.Select(m => m.Id), named.Templates.Select(Answerer.ContentOf),
-                prepared + named.Model?.ProbeText()]);
+        string Judging(bool asBefore) => JsonSerializer.Serialize<object[]>(
+        [
+            benchmark.Name, named.Name, named.Source.Models.Select(m => ModelIds.InJob(m.Id, asBefore)),
+            named.Templates.Select(Answerer.ContentOf),
+            prepared + ModelIds.InJob(named.Model?.ProbeText() ?? "", asBefore),
+        ]);
         var rows = new List<JsonElement>();
         foreach (var model in models)
         {
@@ -59,9 +63,11 @@ internal sealed class BenchmarkJob(JudgedBenchmark benchmark, IReadOnlyList<Open
                 turn,
                 new Entry(model.Name, model.Answers[i]), baseline is null ? null : new Entry(baseline.Name, baseline.Answers[i]))))];
             // Another judge, baseline or set of answers gets a file of its own.
-            var job = Answerer.HashOf(judging + JsonSerializer.Serialize(items));
-            var sheet = new Sheet<SheetJudgment>([.. items.Select((_, key) => (key, job))],
-                In($"progress/{JudgedBenchmark.FileName(model.Name)}.judgments-{job[..8]}.jsonl"), "judgment")
+            string JobOf(bool asBefore) => Answerer.HashOf(Judging(asBefore) + JsonSerializer.Serialize(items));
+            string FileOf(string hash) =>
+                In($"progress/{JudgedBenchmark.FileName(model.Name)}.judgments-{hash[..8]}.jsonl");
+            var job = JobOf(asBefore: File.Exists(FileOf(JobOf(asBefore: true))));
+            var sheet = new Sheet<SheetJudgment>([.. items.Select((_, key) => (key, job))], FileOf(job), "judgment")
             {
                 IsPaidFor = named.Source.Endpoint is not null,
             };

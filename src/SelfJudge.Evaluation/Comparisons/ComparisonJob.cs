@@ -42,7 +42,8 @@ internal sealed class ComparisonJob : IDisposable
                 A = sides[0].Name,
                 B = sides[1].Name,
                 judge.Name,
-                Models = judge.Source.IsModel ? judge.Source.Models.Select(c => c.Id) : null,
+                Models = !judge.Source.IsModel ? null
+                    : judge.Source.Models.Select(c => ModelIds.InJob(c.Id, judging?.HasEarlierJob == true)),
                 Templates = judge.Templates.Select(Answerer.ContentOf),
                 Inconsistent = $"{inconsistent}",
                 Answers = answers,

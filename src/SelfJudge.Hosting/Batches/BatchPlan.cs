@@ -46,12 +46,15 @@ internal sealed record BatchPlan(IReadOnlyList<BatchModel> Models, Dictionary<st
             if (!Directory.Exists(folder))
                 throw new UserError($"a silo does not see {folder}: a batch outlives its console, so put the model where all silos see "
                     + "it, or submit without --detach");
-            if (ModelFingerprint.Of(folder) != Fingerprints.GetValueOrDefault(folder))
+            if (!IsUnchanged(folder))
                 throw new UserError($"{folder} has changed since the batch was submitted: put the model back, or submit a new batch");
         }
     }
 
-    public bool HasSameModels() => Fingerprints.All(model => Directory.Exists(model.Key) && ModelFingerprint.Of(model.Key) == model.Value);
+    public bool HasSameModels() => Fingerprints.Keys.All(folder => Directory.Exists(folder) && IsUnchanged(folder));
+
+    private bool IsUnchanged(string folder) => Fingerprints.GetValueOrDefault(folder) is { } stored
+        && (stored == ModelContents.Fingerprint(folder) || stored == ModelContents.FingerprintOfEnds(folder));
 
     private static IEnumerable<ModelReference> PartsOf(IEnumerable<BatchModel> models) => models.SelectMany(m =>
         m.Model.Chain.Concat(m.Model.Prior.IsUsed ? m.Model.Reference : []).Concat(m.Model.Reader is { } reader ? [reader] : []));

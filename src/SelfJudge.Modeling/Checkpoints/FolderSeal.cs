@@ -27,7 +27,7 @@ public static class FolderSeal
     /// <summary>Seals the files that are in a folder.</summary>
     public static void Write(string folder)
     {
-        var files = Directory.GetFiles(folder).Order(StringComparer.Ordinal).ToDictionary(f => Path.GetFileName(f), Of);
+        var files = ModelContents.NamesOnTop(folder).ToDictionary(name => name, name => Of(Path.Combine(folder, name)));
         File.WriteAllText(Path.Combine(folder, FileName), JsonSerializer.Serialize(new Content(Version, files, HashOf(files)), Json));
     }
 

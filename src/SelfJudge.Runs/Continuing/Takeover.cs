@@ -1,6 +1,5 @@
 using SelfJudge.Abstractions;
 using SelfJudge.Modeling.Checkpoints;
-using SelfJudge.Modeling.Files;
 using SelfJudge.Preferences.Data;
 using SelfJudge.Preferences.Evaluation;
 using SelfJudge.Preferences.Methods;
@@ -73,12 +72,7 @@ internal sealed class Takeover(RunFolder folder, Recipe recipe)
             throw new RunFolderException($"this run needs the model in {source}, which is gone: put it back");
         if (FolderSeal.HashOf(source) is not null)
             FolderSeal.Check(source);
-        Directory.CreateDirectory(Path.GetDirectoryName(target)!);
-        AtomicFolder.Write(target, copy =>
-        {
-            foreach (var file in Directory.GetFiles(source))
-                File.Copy(file, Path.Combine(copy, Path.GetFileName(file)));
-        });
+        ModelContents.Copy(source, target);
     }
 
     private void CopyProbe(string source)

@@ -1,3 +1,4 @@
+using SelfJudge.Modeling.Checkpoints;
 using SelfJudge.Modeling.Files;
 using SelfJudge.Preferences.Evaluation;
 using SelfJudge.Preferences.Methods;
@@ -40,11 +41,6 @@ public static class HandedOverModel
         AtomicFolder.Delete(whole);
         if (recipe.Stages.FirstOrDefault(s => s.Name == model) is not { } stage)
             return;
-        AtomicFolder.Write(recipe.AdapterOf(stage) is null ? whole : adapter, copy =>
-        {
-            foreach (var file in Directory.GetFiles(run.OutputOf(recipe, stage)))
-                File.Copy(file, Path.Combine(copy, Path.GetFileName(file)));
-            Modeling.Tokenizers.TokenizerSettings.CopyToolTemplate(run.OutputOf(recipe, stage), copy);
-        });
+        ModelContents.Copy(run.OutputOf(recipe, stage), recipe.AdapterOf(stage) is null ? whole : adapter);
     }
 }

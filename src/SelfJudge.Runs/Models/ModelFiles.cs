@@ -1,7 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
 using SelfJudge.Modeling.Checkpoints;
-using SelfJudge.Modeling.Tokenizers;
 
 namespace SelfJudge.Runs.Models;
 
@@ -13,9 +12,6 @@ public sealed record ModelFiles(IReadOnlyDictionary<string, string> Hashes, long
     // A cluster message has room for about six parts.
     private const int Buffer = 1 << 20, PartBytes = 1 << 24;
 
-    // The kinds of file that a model is read from. Many folders also have weights in other formats, which would double the size.
-    private static readonly string[] Kinds = [".json", ".jinja", ".model", ".safetensors"];
-
     /// <summary>A hash that identifies this set of files.</summary>
     public string Hash => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(
         string.Concat(Hashes.OrderBy(h => h.Key, StringComparer.Ordinal).Select(h => $"{h.Value} {h.Key}\n")))));
@@ -23,7 +19,8 @@ public sealed record ModelFiles(IReadOnlyDictionary<string, string> Hashes, long
     /// <summary>Hashes the model files in a folder.</summary>
     public static ModelFiles Of(string folder)
     {
-        var files = NamesIn(folder).ToDictionary(n => n, n => Read(Path.Combine(folder, n)), StringComparer.Ordinal);
+        var files = ModelContents.LoadedNames(folder)
+            .ToDictionary(n => n, n => Read(Path.Combine(folder, n)), StringComparer.Ordinal);
         return new ModelFiles(files.ToDictionary(f => f.Key, f => f.Value.Hash, StringComparer.Ordinal), files.Values.Sum(f => f.Length));
     }
 
@@ -32,7 +29,8 @@ public sealed record ModelFiles(IReadOnlyDictionary<string, string> Hashes, long
     {
         try
         {
-            return Directory.Exists(folder) && NamesIn(folder) is var names && names.Count == Hashes.Count
+            return Directory.Exists(folder) && ModelContents.LoadedNames(folder) is var names
+                && names.Count == Hashes.Count
                 && names.TrueForAll(Hashes.ContainsKey) && names.TrueForAll(n => HashOf(Path.Combine(folder, n)) == Hashes[n]);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
@@ -54,11 +52,6 @@ public sealed record ModelFiles(IReadOnlyDictionary<string, string> Hashes, long
 
     /// <summary>The SHA-256 of a file.</summary>
     public static string HashOf(string file) => Read(file).Hash;
-
-    private static List<string> NamesIn(string folder) => [.. Directory.GetFiles(folder).Where(f => Kinds.Contains(Path.GetExtension(f)))
-        .Append(ModelFolder.GgufIn(folder)).Select(Path.GetFileName).OfType<string>()
-        .Where(name => !name.StartsWith("consolidated.", StringComparison.Ordinal)),
-        .. new[] { TokenizerSettings.ToolTemplateFile }.Where(name => File.Exists(Path.Combine(folder, name)))];
 
     private static (string Hash, long Length) Read(string file)
     {

@@ -1,3 +1,5 @@
+using System.Text;
+using System.Text.Json;
 using SelfJudge.Modeling.Checkpoints;
 
 namespace SelfJudge.Modeling.Tests.Checkpoints;
@@ -26,6 +28,29 @@ public sealed class ModelFingerprintTests : IDisposable
         var one = Model("one", [1], "{}");
         File.Move(Path.Combine(_root, "one", "config.json"), Path.Combine(_root, "one", "other.json"));
         Assert.NotEqual(one, ModelFingerprint.Of(Path.Combine(_root, "one")));
+    }
+
+    [Fact]
+    public void Every_tensor_counts_however_small_and_so_does_the_tool_template()
+    {
+        const int Large = 4_000_000;
+        var header = Encoding.UTF8.GetBytes(JsonSerializer.Serialize(new
+        {
+            embedding = Tensor(0, Large),
+            norm = Tensor(Large, 4),
+            head = Tensor(Large + 4, 2 * Large),
+        }));
+        byte[] weights = [.. BitConverter.GetBytes((long)header.Length), .. header, .. new byte[3 * Large + 4]];
+        var original = Model("original", weights, "{}");
+        weights[^(2 * Large + 2)] = 1;
+        Assert.NotEqual(original, Model("norm", weights, "{}"));
+
+        var templates = Directory.CreateDirectory(Path.Combine(_root, "original", "additional_chat_templates"));
+        File.WriteAllText(Path.Combine(templates.FullName, "tool_use.jinja"), "tools");
+        Assert.NotEqual(original, ModelFingerprint.Of(templates.Parent!.FullName));
+
+        static object Tensor(int start, int bytes) =>
+            new { dtype = "F32", shape = new[] { bytes / 4 }, data_offsets = new[] { start, start + bytes } };
     }
 
     private string Model(string name, byte[] weights, string config)
