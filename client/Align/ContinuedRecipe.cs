@@ -62,9 +62,12 @@ internal sealed class ContinuedRecipe(Continuation earlier, bool hasPairs, bool 
             Stages = [hasTeacher ? Stage with { Judge = null } : Stage],
             Evaluation = files.Count == 0 && before.Evaluation is null ? null : Evaluation(),
         };
-        // The same seed holds out the same prompts, and the probe has learned these pairs already.
         if (files.Count == 0)
-            recipe = recipe with { Seed = before.Seed, Data = before.Data };
+            recipe = recipe with { Data = before.Data };
+        // Without a history, only the same seed holds out the same prompts.
+        if (files.Count == 0 && new RecipeOverrides(settings).Rules is { InheritsHistory: false })
+            recipe = recipe with { Seed = before.Seed };
+        // The probe has learned the earlier run's pairs already.
         string[] ofData = files.Count > 0 ? [.. RunRecipe.Named(null, files, []), $"data.world={before.Data.World}".ToLower()]
             : recipe.ProbeReader is null ? [] : ["judge.probe.pairs=0"];
         recipe = RecipeFile.With(recipe, $"continuing {earlier.Run.Name}", [.. ofData, .. settings]);

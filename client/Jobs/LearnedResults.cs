@@ -7,7 +7,6 @@ using SelfJudge.Client.Sessions;
 using SelfJudge.Client.Train;
 using SelfJudge.Hosting;
 using SelfJudge.Runs.Folders;
-using SelfJudge.Runs.Logs;
 using SelfJudge.Runs.Models;
 using SelfJudge.Runs.Stages;
 
@@ -56,7 +55,7 @@ internal sealed class LearnedResults(LearningBatch batch)
             .WriteLineAsync($"{done} of {all} results are {(path is null ? "done" : $"in {path}")}{rest}");
         if (status?.State == RunState.Failed)
             throw new UserError($"run {Folder.Name} failed: {status.Message}\nfix the cause, then go on with: {resume}");
-        if (new StageWatch(batch.Recipe, batch.Recipe.Stages[0], MetricsLog.Read(Folder.Metrics)).Warning is { } warning)
+        if (StoredWatch.OfLastStage(Folder, batch.Recipe).Warning is { } warning)
             Notes.Say($"warning: {warning}");
         return done < all || waits && !File.Exists(Folder.Result) ? RunExecutor.Cancelled : RunExecutor.Succeeded;
     }

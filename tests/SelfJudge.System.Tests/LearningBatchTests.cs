@@ -8,7 +8,7 @@ using SelfJudge.Tests.Shared;
 namespace SelfJudge.SystemTests;
 
 /// <summary>Runs that continue others, and batches that teach their model.</summary>
-public sealed class LearningBatchTests : IAsyncDisposable
+public sealed partial class LearningBatchTests : IAsyncDisposable
 {
     private const string Weights = "adapter/adapter_model.safetensors";
 
@@ -91,6 +91,9 @@ public sealed class LearningBatchTests : IAsyncDisposable
         var versions = Rows("a.jsonl").ConvertAll(row => (int)row["policy_version"]!);
         var kept = (int)SmallRun.Result(_folder["next"])["stages"]![0]!["model_step"]!;
         Assert.Equal(403, versions.Count);
+        var drifted = $"rows {versions.FindIndex(v => v > kept) + 1} to {versions.FindLastIndex(v => v > kept) + 1}";
+        Assert.Contains(drifted, await Succeed("results", "next", "--out", "a.csv"));
+        Assert.Contains(drifted, await Succeed("show", "next"));
         Assert.True(versions.Max() > versions[^1]);
         Assert.Equal(Figure("next", "policy/version")[kept - 1], versions[^1]);
     }

@@ -118,19 +118,11 @@ internal sealed class RunExecution(string runId, RunRequest request, Recipe reci
 
     private async Task RunStages()
     {
-        AtomicFolder.Clean(_folder.Path);
-        AtomicFolder.Clean(_folder.Stages);
-        // Keep a recipe that an earlier version wrote, so that this earlier version can still read it.
-        if (!File.Exists(_folder.Recipe))
-            AtomicFolder.WriteFile(_folder.Recipe, RecipeFile.Render(recipe));
+        RunPreparation.OpenFolder(_folder, recipe);
         _progress.Continue(FinishedStages.Read(_folder, recipe));
         var remaining = recipe.Stages.Skip(_progress.Finished.Count).ToList();
         _progress.Enter(remaining.FirstOrDefault());
-        var data = await catalog.Get(runId, DataRecord.AsBegun(_folder, recipe), _folder);
-        if (recipe.Stages.FirstOrDefault(s => s.Steps == 0) is { } open)
-            throw new RecipeException(
-                $"stage {open.Name} has epochs but no steps: a run is started with the steps that its data makes of them");
-        data.Check(recipe);
+        var data = await RunPreparation.ReadData(runId, _folder, recipe, catalog);
         await Task.Run(() => DataRecord.Keep(_folder, recipe));
         foreach (var note in DataFit.Steps(recipe, data))
             warn(note.Text);
@@ -140,6 +132,9 @@ internal sealed class RunExecution(string runId, RunRequest request, Recipe reci
             IsCancelled = true;
             return;
         }
+        // The history that it has taken over decides the split and the order.
+        if (recipe.Continues is not null)
+            data = await RunPreparation.ReadData(runId, _folder, recipe, catalog);
         foreach (var stage in remaining)
         {
             _progress.Enter(stage);
@@ -155,6 +150,7 @@ internal sealed class RunExecution(string runId, RunRequest request, Recipe reci
         IsUnderWay = true;
         GoOnFrom(0);
         await TripletLog.FinishAsync(_folder);
+        await Task.Run(() => Inheritance.Record(_folder, recipe, data));
         await new RunEvaluation(runId, request, recipe, _folder, _progress.Finished, data, grains, _progress.Evaluating,
             _progress.Warnings.Add).Run(Kinds, () => _progress.Seconds);
     }

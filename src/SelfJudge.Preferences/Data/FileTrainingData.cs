@@ -1,5 +1,4 @@
-using System.IO.Hashing;
-using System.Runtime.InteropServices;
+using SelfJudge.Preferences.Data.Examples;
 using SelfJudge.Preferences.Randomness;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Preferences.Settings;
@@ -20,6 +19,7 @@ public sealed class FileTrainingData : TrainingData
     private readonly IReadOnlyList<IReadOnlyList<Turn>> _prompts;
     private readonly Dictionary<string, IReadOnlyList<PreferenceExample>> _byPrinciple, _heldOutByPrinciple;
     private readonly ulong _seed;
+    private readonly PromptHistory _history;
     private Tuple<long, int[]>? _order; // A reference, so that calls from several threads see a whole one.
 
     public FileTrainingData(DataRecipe recipe, ulong seed, int revision = Revisions.Latest)
@@ -29,8 +29,15 @@ public sealed class FileTrainingData : TrainingData
 
     /// <param name="withRows">Whether each prompt keeps its <see cref="Turn.Row"/>, for graders.</param>
     public FileTrainingData(DataRecipe recipe, ulong seed, int revision, bool withRows)
+        : this(recipe, seed, revision, withRows, new PromptHistory())
+    {
+    }
+
+    /// <param name="history">Its prompts keep their side of the split, and those used least come first.</param>
+    internal FileTrainingData(DataRecipe recipe, ulong seed, int revision, bool withRows, PromptHistory history)
     {
         _seed = seed;
+        _history = history;
         var rows = new List<(UInt128 Key, string? Principle, double Weight, bool IsAnswer)>();
         var sources = recipe.Pairs is null ? recipe.Sources : [new DataSource { Path = recipe.Pairs }];
         var beside = new DataReport();
@@ -44,7 +51,8 @@ public sealed class FileTrainingData : TrainingData
                 _pairs.Add(pair);
                 rows.Add((Key(pair.Prompt), pair.Principle, source.Weight, pair.IsAnswer));
             }
-        var heldOut = HeldOut([.. rows.Select(r => r.Key).Distinct()], seed);
+        var heldOut = HeldOut([.. rows.Select(r => r.Key).Distinct().Where(key => !history.Knows(key))], seed);
+        heldOut.UnionWith(history.HeldOut);
         var chance = new CounterRandom(Seeds.Derive(seed, "weights"));
         List<int> training = [], withheld = [], answers = [];
         for (var i = 0; i < rows.Count; i++)
@@ -105,8 +113,22 @@ public sealed class FileTrainingData : TrainingData
         var (epoch, place) = Math.DivRem(n, _prompts.Count);
         var order = _order;
         if (order?.Item1 != epoch)
-            _order = order = Tuple.Create(epoch, CounterRandom.Permutation(_prompts.Count, Seeds.Derive(_seed, epoch)));
+            _order = order = Tuple.Create(epoch, OrderOf(epoch));
         return _prompts[order.Item2[(int)place]];
+    }
+
+    internal override PromptHistory Split()
+    {
+        HashSet<UInt128> heldOut = [.. HeldOutPrompts.Select(Key)];
+        var training = _pairs.Select(pair => pair.Prompt).Concat(_prompts).Select(Key).Except(heldOut);
+        return new() { HeldOut = heldOut, Uses = training.ToDictionary(key => key, _ => 0) };
+    }
+
+    private int[] OrderOf(long epoch)
+    {
+        var shuffled = CounterRandom.Permutation(_prompts.Count, Seeds.Derive(_seed, epoch));
+        return _history.Uses.Count == 0 ? shuffled
+            : [.. shuffled.OrderBy(i => _history.Uses.GetValueOrDefault(Key(_prompts[i])))];
     }
 
     // Prompts that are named where pairs would be are held out and weighted as pairs are.
@@ -135,7 +157,5 @@ public sealed class FileTrainingData : TrainingData
 
     private static int Copies(double weight, CounterRandom chance) => (int)weight + (weight % 1 > 0 && chance.Chance(weight % 1) ? 1 : 0);
 
-    // Tells prompts apart without keeping their text: among a billion prompts, two of one key have a chance of 1e-21.
-    private static UInt128 Key(IReadOnlyList<Turn> prompt) =>
-        XxHash128.HashToUInt128(MemoryMarshal.AsBytes(string.Join('\0', prompt.Select(t => $"{t.Role}\0{t.Content}")).AsSpan()));
+    private static UInt128 Key(IReadOnlyList<Turn> prompt) => PromptHistory.KeyOf(prompt);
 }

@@ -17,4 +17,6 @@ public sealed class TurnColumns
 
     /// <summary>A response: one turn of the assistant.</summary>
     public static List<TurnColumns> OfResponse(string text) => Of([new Turn(Templates.Role.Assistant, text)]);
+
+    internal Turn ToTurn() => new(Enum.Parse<Role>(Role, ignoreCase: true), Content);
 }

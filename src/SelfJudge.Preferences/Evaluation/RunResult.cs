@@ -43,6 +43,10 @@ public sealed record RunResult
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Distance { get; init; }
 
+    /// <summary>Describes the drift that ended a continued run's learning; null if there was none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Drift { get; init; }
+
     /// <summary>The run's health indicators.</summary>
     public IReadOnlyList<HealthValue> Health { get; init; } = [];
 

@@ -1,3 +1,4 @@
+using SelfJudge.Preferences.Settings;
 using SelfJudge.Preferences.Yaml;
 
 namespace SelfJudge.Preferences.Recipes;
@@ -53,6 +54,9 @@ internal sealed record RecipeOverride(string Setting, string[] Keys, YamlValue V
 internal sealed class RecipeOverrides(IEnumerable<string> settings)
 {
     public IReadOnlyList<RecipeOverride> Given { get; } = [.. settings.Select(RecipeOverride.Parse)];
+
+    /// <summary>Null if no revision is set.</summary>
+    public RevisionRules? Rules => int.TryParse(Value("revision"), out var number) ? new(number) : null;
 
     private List<RecipeOverride> Flat => field ??= [.. Given.SelectMany(setting => setting.Flattened())];
 

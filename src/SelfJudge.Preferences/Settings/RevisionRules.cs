@@ -83,5 +83,8 @@ internal readonly record struct RevisionRules(int Number)
     /// <summary>On a GPU, <c>align</c> makes larger batches and steps, and fewer checkpoints.</summary>
     public bool SizesForCard => Number >= Revisions.Fifth;
 
+    /// <summary>Along a line of runs, prompts keep their side of the split, and drift adds up.</summary>
+    public bool InheritsHistory => Number >= Revisions.Sixth;
+
     public bool IsEarlierThan(RevisionRules other) => Number < other.Number;
 }

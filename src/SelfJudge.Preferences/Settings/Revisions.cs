@@ -24,6 +24,9 @@ public static class Revisions
     /// <summary>A stage settles at its distance, and samples on all hosts.</summary>
     public const int Fifth = 5;
 
+    /// <summary>A continued run inherits its line's prompts and drift watch.</summary>
+    public const int Sixth = 6;
+
     /// <summary>The newest rules.</summary>
-    public const int Latest = Fifth;
+    public const int Latest = Sixth;
 }

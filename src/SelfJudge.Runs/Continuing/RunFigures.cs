@@ -32,6 +32,7 @@ internal sealed class RunFigures
             if (row.StageStep > kept + 1)
                 continue;
             watch.Add(row);
+            KeptSteps.Add(row);
             if (row.Values.TryGetValue(KlControl.Score, out var score))
                 scores.Add(score);
         }
@@ -43,6 +44,9 @@ internal sealed class RunFigures
     }
 
     public KlState? Kl { get; }
+
+    /// <summary>The steps up to the one that sampled from the model which the run has left.</summary>
+    public List<MetricsRow> KeptSteps { get; } = [];
 
     public LineageRun Entry(IReadOnlyList<string> answers) => _entry with { Answers = answers };
 }

@@ -35,6 +35,8 @@ internal sealed class Takeover(RunFolder folder, Recipe recipe)
             if (JudgeLabels.Find(run, earlier) is { } pairs)
                 ProbePairs.Write(folder, pairs);
         }
+        if (recipe.Rules.InheritsHistory)
+            Inheritance.After(run, earlier).Write(folder);
         var line = Lineage.Find(run);
         var figures = new RunFigures(run, earlier);
         var prompts = line?.Prompts ?? [.. RunResult.Load(run.Result).Examples.Select(example => example.Prompt)

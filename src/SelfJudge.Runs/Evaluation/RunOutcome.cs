@@ -89,6 +89,8 @@ internal sealed class RunOutcome(Recipe recipe, RunFolder folder, IReadOnlyList<
             Judges = judges,
             JudgeChecks = checks,
             Distance = DistanceOf(metrics),
+            Drift = recipe.Continues is null ? null
+                : StoredWatch.OfLastStage(folder, recipe) is { Drift: not null } watch ? $"{watch.Warning}." : null,
             Teaching = TeachingOf(metrics),
             Health = RunHealth.Of(recipe, checks, metrics),
             Interruptions = [.. InterruptionLog.Read(folder)],

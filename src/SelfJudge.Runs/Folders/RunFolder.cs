@@ -54,6 +54,12 @@ public sealed record RunFolder(string Path)
     /// <summary>The earlier runs that it continues.</summary>
     internal string Lineage => In("lineage.json");
 
+    /// <summary>What it has inherited from those runs.</summary>
+    internal string History => In("history.json");
+
+    /// <summary>What it has done with its own prompts, so that a later run need not read its data.</summary>
+    internal string UsedPrompts => In("used-prompts.json");
+
     /// <summary>The pairs that its probe has learned, apart from its own teacher's labels.</summary>
     internal string ProbePairs => In("probe-pairs.jsonl");
 

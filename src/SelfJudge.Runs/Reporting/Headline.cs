@@ -20,7 +20,7 @@ public sealed record Headline(string? Outcome, string? Judge, bool IsJudgeDoubtf
         if (result is { Handover: null, Teaching: { Accuracy: null } tied } && RunHealth.HasLearnedNothing(result, tied.Stage))
             return new Headline($"{tied.Stage} trained nothing.", JudgeOf(tied, result), IsJudgeDoubtful: true);
         var check = result.JudgeChecks.LastOrDefault(c => c.Warning is not null) ?? (result.JudgeChecks is [.., var last] ? last : null);
-        var outcome = result.Handover?.Conclusion ?? OutcomeOf(result);
+        var outcome = result.Handover?.Conclusion ?? result.Drift ?? OutcomeOf(result);
         var headline = new Headline(outcome is null ? result.Distance : $"{outcome}{ScoreOf(result)} {result.Distance}".TrimEnd(),
             check is null ? null : JudgeOf(check), check?.Warning is not null)
         { Remedy = result.Handover?.Remedy };

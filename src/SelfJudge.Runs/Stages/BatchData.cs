@@ -37,6 +37,12 @@ internal sealed class BatchData : TrainingData
 
     public override IReadOnlyList<Turn> Prompt(long n) => _prompts[(int)(n % _prompts.Count)];
 
+    /// <summary>The rows that have a prompt, counted from 1.</summary>
+    public static IEnumerable<int> AskedRows(RunFolder folder) =>
+        from line in JsonLines.Read<Line>(folder.BatchPrompts, Json).Index()
+        where line.Item.Error is null
+        select line.Index + 1;
+
     // What training needs of a batch's stored prompt. A row with an error has nothing to answer.
     private sealed record Line(Turn[] Turns, string? Row = null, string? Error = null);
 }

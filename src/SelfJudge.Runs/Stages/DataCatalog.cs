@@ -1,6 +1,7 @@
 using SelfJudge.Preferences.Data;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Runs.Folders;
+using SelfJudge.Runs.Logs;
 using SelfJudge.Runs.Worlds;
 
 namespace SelfJudge.Runs.Stages;
@@ -29,10 +30,21 @@ public sealed class DataCatalog
         return await Get(run, key, () => WorldGateway.Load(recipe.Data, key.Seed, key.Split, key.Revision, key.WithRows));
     }
 
-    /// <summary>The same for a run that may be a learning batch, whose prompts are in its folder.</summary>
-    internal Task<TrainingData> Get(string run, Recipe recipe, RunFolder folder) => recipe.Batch is { } batch
-        ? Get(run, KeyOf(recipe) with { Files = State(folder.BatchPrompts) }, () => new BatchData(folder, batch))
-        : Get(run, recipe);
+    /// <summary>The same for a run whose folder may hold a batch's prompts, or its line's history.</summary>
+    internal Task<TrainingData> Get(string run, Recipe recipe, RunFolder folder)
+    {
+        if (recipe.Continues is null)
+            return Get(run, recipe);
+        var key = KeyOf(recipe);
+        var files = string.Join('\n', key.Files, State(folder.BatchPrompts), State(folder.History));
+        return Get(run, key with { Files = files }, () => Load(recipe, folder));
+    }
+
+    /// <summary>Reads a run's data without keeping it.</summary>
+    internal static TrainingData Load(Recipe recipe, RunFolder folder) =>
+        recipe.Batch is { } batch ? new BatchData(folder, batch)
+        : WorldGateway.Load(recipe.Data, recipe.Seed, recipe.Evaluation?.Split ?? HeldOutSplit.Test, recipe.Revision,
+            recipe.HasGraders(), RunHistory.Find(folder)?.Prompts);
 
     private async Task<TrainingData> Get(string run, DataKey key, Func<TrainingData> load)
     {

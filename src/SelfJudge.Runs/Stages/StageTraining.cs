@@ -52,7 +52,7 @@ internal sealed class StageTraining : IAsyncDisposable
         _batches = new StageBatches(Recipe, Stage, context.Data, _host.EncoderOf(Policy));
         _journal = new StageJournal(context, RunStep);
         _measures = new HeldOutMeasures(context, Phase);
-        _watch = new StageWatch(Recipe, Stage, _journal.Earlier, Lineage.Find(context.Folder)?.Kl);
+        _watch = StoredWatch.Of(context.Folder, Recipe, Stage, _journal.Earlier);
         _teacher = Stage.Teacher is null ? null : IStageTeacher.Of(context, judge);
     }
 
@@ -148,6 +148,8 @@ internal sealed class StageTraining : IAsyncDisposable
             Progress = await Judge.Check(Progress);
         await (_teacher?.Begin(Progress) ?? Task.CompletedTask);
         await Judge.LearnRelevance(Progress);
+        if (_watch.KeptStep == 0 && _checkpoints.NewestStep is null)
+            await BeginCheckpoint(); // Drift may send a continued run back to the weights that it got.
         RestartClock();
         return JudgeGate.Warning(Progress.JudgeCheck, Recipe, Stage);
     }

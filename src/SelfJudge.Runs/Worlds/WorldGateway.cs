@@ -1,5 +1,6 @@
 using SelfJudge.Modeling.Tokenizers;
 using SelfJudge.Preferences.Data;
+using SelfJudge.Preferences.Data.Examples;
 using SelfJudge.Preferences.Judging;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Preferences.Templates;
@@ -19,9 +20,15 @@ internal static class WorldGateway
     public static int VocabularyOf(WorldName world) => BuiltInWorld.Of(world).Words.Count;
 
     /// <summary>A recipe's data: a world's if it names one, and else its files.</summary>
-    public static TrainingData Load(DataRecipe data, ulong seed, HeldOutSplit split, int revision, bool withRows) =>
-        withRows && data.WorldPairs == 0 ? new FileTrainingData(data, seed, revision, withRows)
-            : RecipeData.Load(data, seed, split, revision);
+    public static TrainingData Load(DataRecipe data, ulong seed, HeldOutSplit split, int revision, bool withRows,
+        PromptHistory? history = null)
+    {
+        if (data.WorldPairs == 0)
+            return new FileTrainingData(data, seed, revision, withRows, history ?? new());
+        var world = RecipeData.Load(data, seed, split, revision);
+        world.FirstPrompt = history?.Drawn ?? 0;
+        return world;
+    }
 
     /// <summary>The data of the world whose words a tokenizer has; null if it is no world's.</summary>
     public static TrainingData? DataOf(TextTokenizer tokenizer) =>

@@ -1,3 +1,4 @@
+using SelfJudge.Preferences.Data.Examples;
 using SelfJudge.Preferences.Methods;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Preferences.Templates;
@@ -39,6 +40,12 @@ public abstract class TrainingData
     public abstract IReadOnlyList<PreferenceExample> PairsFor(string? principle);
 
     internal virtual bool HasOnlyPrompts => false;
+
+    /// <summary>Where a continued run enters an endless sequence of prompts.</summary>
+    internal long FirstPrompt { get; set; }
+
+    /// <summary>Which prompts are held out, and which are on the training side.</summary>
+    internal virtual PromptHistory Split() => new();
 
     /// <summary>Checks that the data has what a recipe's stages learn from.</summary>
     /// <exception cref="DataException">Some data is missing; the message names the stage and the judge template.</exception>
@@ -100,7 +107,8 @@ public abstract class TrainingData
     public abstract IReadOnlyList<Turn> Prompt(long n);
 
     /// <summary>The prompt that an on-policy stage samples at a step (from 1) and a position in that step (from 0).</summary>
-    public IReadOnlyList<Turn> PromptOf(StageRecipe stage, int step, int place) => Prompt((long)(step - 1) * stage.Prompts + place);
+    public IReadOnlyList<Turn> PromptOf(StageRecipe stage, int step, int place) =>
+        Prompt(FirstPrompt + (long)(step - 1) * stage.Prompts + place);
 
     private static bool HasRationales(PreferenceExample pair) => pair is { ChosenRationale: not null, RejectedRationale: not null };
 }

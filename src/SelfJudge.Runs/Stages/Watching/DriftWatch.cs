@@ -8,7 +8,8 @@ namespace SelfJudge.Runs.Stages;
 /// Follows what a policy's samples look like, and notices when they run away from those of the stage's first steps. A policy that has found
 /// a way to cheat its judge shows it here, whatever the judge says. It reads only logged figures, so a resumed stage decides the same.
 /// </summary>
-internal sealed class DriftWatch(StageRecipe stage)
+/// <param name="line">What earlier runs have seen; null if the stage is watched by itself.</param>
+internal sealed class DriftWatch(StageRecipe stage, DriftState? line = null)
 {
     public const string Echoes = "completions/echo_ratio", Loops = "completions/loop_ratio", Variety = "completions/distinct_ratio";
 
@@ -16,8 +17,7 @@ internal sealed class DriftWatch(StageRecipe stage)
 
     private const string Length = "completions/mean_length";
 
-    // With fewer prompts in a mean, the differences between prompts would raise alarms.
-    private const int PromptsOfWindow = 32, FewestSteps = 2;
+    private const int PromptsOfWindow = DriftState.PromptsOfWindow, FewestSteps = 2;
 
     // Samples count as sound while every sign has gone less than this share of the way to its limit.
     private const double SoundShare = 0.5;
@@ -38,12 +38,16 @@ internal sealed class DriftWatch(StageRecipe stage)
         new(Alike, "share of equal openings", "a rise of at most 0.5", (first, now) => (now - first) / 0.5),
     ];
 
+    // The other signs change with a batch's topics.
+    private static readonly DriftSign[] OfLine = [.. Signs.Where(sign => sign.Metric != Length)];
+
     private readonly int _window = Math.Max(FewestSteps, (PromptsOfWindow + stage.Prompts - 1) / Math.Max(1, stage.Prompts));
     private readonly Queue<MetricsRow> _recent = new();
     private double[]? _first;
+    private DriftState? _line = line;
 
     /// <summary>The last step with a checkpoint at which the samples were sound; null during the first steps.</summary>
-    public int? SoundStep { get; private set; }
+    public int? SoundStep { get; private set; } = line is null ? null : 0;
 
     /// <summary>The first sign that passed its limit; null if none has.</summary>
     public Drift? Alarm { get; private set; }
@@ -59,33 +63,51 @@ internal sealed class DriftWatch(StageRecipe stage)
         return watch;
     }
 
-    public void Add(MetricsRow step)
+    /// <summary>A line's state after one more step.</summary>
+    public static DriftState Carry(DriftState state, MetricsRow step, int prompts) => !HasSigns(step) ? state
+        : state.After(new(prompts, OfLine.ToDictionary(sign => sign.Metric, sign => step.Values[sign.Metric])));
+
+    /// <param name="prompts">How many the step had, if not the stage's number.</param>
+    public void Add(MetricsRow step, int? prompts = null)
     {
-        // Earlier versions did not log all of these.
-        if (!Array.TrueForAll(Signs, sign => step.Values.ContainsKey(sign.Metric)))
+        if (!HasSigns(step))
             return;
+        var wasFilling = _first is null;
+        var drifts = WithinStage(step);
+        _line = _line is null ? null : Carry(_line, step, prompts ?? stage.Prompts);
+        if (_line is { Baseline: { } baseline } state)
+            drifts = [.. OfLine.Select(s => new Drift(step.StageStep, s, baseline[s.Metric], state.MeanOf(s.Metric)))
+                .UnionBy(drifts, drift => drift.Sign)];
+        Furthest = [.. Furthest.Concat(drifts).GroupBy(drift => drift.Sign, (_, all) => all.MaxBy(d => d.Extent)!)];
+        Alarm ??= drifts.Where(d => d.IsBeyondLimit).MaxBy(d => d.Extent);
+        // Until the stage has filled a window, sound samples of earlier runs may hide what it has done.
+        var isKept = _first is not null && (wasFilling || step.StageStep % stage.CheckpointEvery == 0);
+        if (Alarm is null && isKept && drifts.TrueForAll(d => d.Extent < SoundShare))
+            SoundStep = step.StageStep;
+    }
+
+    private static bool HasSigns(MetricsRow step) => Array.TrueForAll(Signs, s => step.Values.ContainsKey(s.Metric));
+
+    private List<Drift> WithinStage(MetricsRow step)
+    {
         _recent.Enqueue(step);
         if (_recent.Count > _window)
             _recent.Dequeue();
         if (_recent.Count < _window)
-            return;
+            return [];
         DriftSign[] signs = [.. Signs, .. OfPrompts.Where(sign => _recent.All(row => row.Values.ContainsKey(sign.Metric)))];
         var means = Array.ConvertAll(signs, sign => _recent.Average(row => row.Values[sign.Metric]));
         if (_first is null)
         {
             _first = means;
-            SoundStep = step.StageStep;
-            return;
+            return [];
         }
         // A probe's labels can end and begin the watch on relevance. A sign without a first value is not followed.
         List<Drift> drifts = [.. signs.Take(_first.Length).Select((sign, i) => new Drift(step.StageStep, sign, _first[i], means[i]))];
         // Shorter or longer answers may be just what a user's grader or labels ask for.
         if (step.Values.ContainsKey(GraderScores.Unscored) || step.Values.ContainsKey(KlControl.Kl))
             drifts.RemoveAll(drift => drift.Sign.Metric == Length);
-        Furthest = Furthest.Count == 0 ? drifts : [.. Furthest.Zip(drifts, (before, now) => now.Extent > before.Extent ? now : before)];
-        Alarm ??= drifts.Where(d => d.IsBeyondLimit).MaxBy(d => d.Extent);
-        if (Alarm is null && step.StageStep % stage.CheckpointEvery == 0 && drifts.TrueForAll(d => d.Extent < SoundShare))
-            SoundStep = step.StageStep;
+        return drifts;
     }
 }
 

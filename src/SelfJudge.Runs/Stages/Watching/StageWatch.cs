@@ -24,12 +24,13 @@ internal sealed class StageWatch
 
     /// <param name="earlier">The steps that the stage has made already.</param>
     /// <param name="inherited">Where the run that this one continues has ended.</param>
-    public StageWatch(Recipe recipe, StageRecipe stage, IEnumerable<MetricsRow> earlier, KlState? inherited = null)
+    public StageWatch(Recipe recipe, StageRecipe stage, IEnumerable<MetricsRow> earlier, KlState? inherited = null,
+        DriftState? line = null)
     {
         _recipe = recipe;
         _stage = stage;
         _watchesJudge = JudgeAlarm.IsWatched(recipe, stage);
-        _drift = recipe.StopsOnDrift(stage) ? new DriftWatch(stage) : null;
+        _drift = recipe.StopsOnDrift(stage) ? new DriftWatch(stage, line) : null;
         Distance = recipe.KlOf(stage) is { } target ? new KlControl(stage, target, recipe.Rules.DampsDistance) : null;
         if (inherited is not null)
             Distance?.Continue(inherited);
@@ -64,12 +65,22 @@ internal sealed class StageWatch
     /// <summary>The step whose checkpoint must be written and kept, because the stage may go back to it.</summary>
     public int? KeptStep => Chosen ?? _drift?.SoundStep;
 
+    /// <summary>Whether a step's answers were written by a model that drift has then ruled out.</summary>
+    public bool HasDrifted(int step) => step > SelectedStep + 1 && step <= Drift?.Step + 1;
+
+    /// <summary>The rows of a batch's file that have a prompt, counted from 1.</summary>
+    public IEnumerable<int> Rows { get; init; } = [];
+
     /// <summary>What the user is told of an alarm; null if none was raised.</summary>
     public string? Warning => Drift is not { } drift ? Alarm?.Describe(_stage) ?? _equalScores
         : OnlyAnswers ? $"{_stage.Name}, step {drift.Step}: the samples drift ({drift}). Learning ends, and the model "
-            + $"of step {SelectedStep} answers the rest"
+            + $"of step {SelectedStep} answers the rest{DriftedRows}"
         : $"{_stage.Name}, step {drift.Step}: the samples drift ({drift}). The stage ends with the next step, and goes back to the model "
             + $"of step {SelectedStep}";
+
+    private string DriftedRows => field ??=
+        Rows.Where((_, asked) => HasDrifted(1 + asked / _stage.Prompts)).ToList() is [var first, ..] rows
+            ? $". Check the answers of rows {first} to {rows[^1]}, which the drifting model wrote" : "";
 
     private int? Chosen => _stage.Select switch
     {
@@ -93,7 +104,7 @@ internal sealed class StageWatch
             return;
         if (step.Values.TryGetValue(RolloutFigures.Unjudged, out var share) || step.Values.TryGetValue(GraderScores.Unscored, out share))
             _leastUnjudged = Math.Min(share, _leastUnjudged ?? 1);
-        _drift?.Add(step);
+        _drift?.Add(step, _recipe.PromptsAt(_stage, step.StageStep));
         Distance?.Add(step);
         _equalSteps = step.Values.GetValueOrDefault(GraderScores.Equal) == 1 ? _equalSteps + 1 : 0;
         // Later in a stage, equal scores mean that the model has learned the task.
