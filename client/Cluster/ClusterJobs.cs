@@ -106,7 +106,7 @@ internal sealed class ClusterJobs(ClusterAddress cluster, Action<string> say)
                 continue;
             try
             {
-                var request = new RunRequest(RecipeFile.Render(RecipeFile.LoadOfRun(folder.Recipe)), path);
+                var request = new RunRequest(RecipeFile.Render(folder.LoadRecipe()), path);
                 await cluster.Ask(async () =>
                 {
                     await grains.GetGrain<IRunGrain>(id).Start(request);

@@ -96,7 +96,7 @@ internal sealed class DemoFolder(string root, DemoPlan plan, DeviceChoice device
         var run = new RunFolder(In(phase));
         if (!File.Exists(run.Recipe))
             Console.WriteLine($"\n{phase}");
-        var recipe = File.Exists(run.Recipe) ? RecipeFile.LoadOfRun(run.Recipe) : newRecipe();
+        var recipe = File.Exists(run.Recipe) ? run.LoadRecipe() : newRecipe();
         cancellation.ThrowIfCancellationRequested();
         return File.Exists(run.Result) || await view.Train(recipe, run, cancellation) ? recipe
             : throw new UserError($"the demo ended at {phase}");

@@ -18,7 +18,7 @@ internal sealed record RunSummary(RunFolder Folder, Recipe Recipe, string State,
 
     public static RunSummary Read(RunFolder folder)
     {
-        var recipe = RecipeFile.LoadOfRun(folder.Recipe);
+        var recipe = folder.LoadRecipe();
         var last = MetricsLog.Read(folder.Metrics).LastOrDefault();
         var stage = recipe.Stages.FirstOrDefault(s => s.Name == last?.Stage);
         var state = File.Exists(folder.Result) ? Completed

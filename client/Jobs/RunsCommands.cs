@@ -206,7 +206,7 @@ internal static class RunsCommands
                 throw new UserError($"no run was ever started in {folder.Path}: it has a recipe.yaml, but no "
                     + $"{Path.GetFileName(folder.Marker)}; start one by 'train --recipe {folder.Recipe}', with --out for another folder");
             RunMarker.Check(folder, RunMarker.Run);
-            var recipe = RecipeFile.LoadOfRun(folder.Recipe);
+            var recipe = folder.LoadRecipe();
             if (labels.AreGiven(parse))
             {
                 labels.Apply(parse, folder, recipe);

@@ -6,7 +6,6 @@ using SelfJudge.Client.SharedOptions;
 using SelfJudge.CommandLine;
 using SelfJudge.Modeling.Checkpoints;
 using SelfJudge.Modeling.Gguf;
-using SelfJudge.Preferences.Recipes;
 using SelfJudge.Runs.Folders;
 using SelfJudge.Runs.Models;
 
@@ -88,7 +87,7 @@ internal static class ConvertCommand
         if (File.Exists(Path.Combine(named, "config.json")))
             return (Path.GetFullPath(named), null);
         var folder = RunNames.TryFind(named) ?? throw NamedModel.Unknown(named, "--model");
-        var recipe = RecipeFile.LoadOfRun(folder.Recipe);
+        var recipe = folder.LoadRecipe();
         if (HandedOverModel.FolderOf(folder, recipe) is var output && !Directory.Exists(output))
             throw new UserError($"run {folder.Name} has no model yet: {output} is not there; "
                 + HandedOverModel.WayOn(folder));

@@ -175,7 +175,7 @@ internal static class RunRecipe
                 Graders = [.. recipe.Judge.Graders.Select(GraderFactory.Rooted)],
             },
         };
-        recipe = TaughtForms.Adopt(recipe);
+        recipe = TaughtForms.Adopt(TaughtJudge.Adopt(recipe));
         // Figures go by the templates' names: two of one name would be one.
         var templates = recipe.Judge.Templates.Concat(recipe.Judge.Endpoints.SelectMany(e => e.Templates))
             .Concat(recipe.Stages.SelectMany(s => s.JudgeTemplates ?? [])).Distinct().ToList();
@@ -248,7 +248,7 @@ internal static class RunRecipe
         var folder = named;
         if (!File.Exists(Path.Combine(named, "config.json")) && RunNames.TryFind(named) is { } run)
         {
-            var recipe = RecipeFile.LoadOfRun(run.Recipe);
+            var recipe = run.LoadRecipe();
             folder = HandedOverModel.FolderOf(run, recipe);
             if (!Directory.Exists(folder))
                 throw new UserError($"{key}: the run in {run.Path} has no model yet: {folder} is not there; "
@@ -259,5 +259,4 @@ internal static class RunRecipe
                 + $"{named} --merge --out DIR" + (folder == named ? "" : $"; or continue it: align --model {named}"));
         return Existing(folder, key)!;
     }
-
 }

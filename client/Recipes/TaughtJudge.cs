@@ -9,20 +9,32 @@ internal static class TaughtJudge
 {
     /// <summary>The settings by which a model's probe goes on judging; none if it has learned no labels.</summary>
     /// <exception cref="UserError">The model that the probe reads is gone.</exception>
-    public static string[] Settings(string model)
+    public static string[] Settings(string model, string toDrop = "--set judge.probe.from=null")
     {
         if (ProbeFile.Find(model) is not { Preference.Pairs: var pairs } probe)
             return [];
         if (!Directory.Exists(probe.ReaderPath))
             throw new UserError($"the probe of {model} reads {probe.ReaderPath}, which is gone: put that model back, "
-                + "or drop the probe with --set judge.probe.from=null");
+                + $"or drop the probe with {toDrop}");
         Notes.Say($"the probe of {model} goes on judging, with its {pairs:N0} labelled pairs; "
-            + "--set judge.probe.from=null drops it");
+            + $"{toDrop} drops it");
         return
         [
             $"judge.probe.from={RunRecipe.Quoted(model)}", $"judge.probe.reader={RunRecipe.Quoted(probe.ReaderPath)}",
             $"judge.probe.relevance={probe.RelevanceWeight}", $"judge.probe.likelihood={probe.LikelihoodWeight}",
         ];
+    }
+
+    /// <summary>The recipe with its model's probe, if it asks that model to judge and names no form.</summary>
+    public static Recipe Adopt(Recipe recipe)
+    {
+        var asksModel = recipe.Stages.Any(stage => stage is { Spec.IsRollout: true, JudgeTemplates: null }
+            && recipe.JudgeOf(stage) is JudgeRef.Start);
+        if (!asksModel || recipe is not { Continues: null, Judge.Form: null, Model.Path: { } model }
+            || recipe.Stages.Any(stage => stage.Spec.TeachesJudging)
+            || Settings(model, "--judge-form pairwise") is not [_, ..] settings)
+            return recipe;
+        return RecipeFile.With(recipe, recipe.Name, ["judge.form=probe", .. settings]);
     }
 
     public static void NoteIfDropped(Recipe recipe)

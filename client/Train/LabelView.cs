@@ -1,7 +1,6 @@
 using SelfJudge.Abstractions;
 using SelfJudge.CommandLine;
 using SelfJudge.Hosting;
-using SelfJudge.Preferences.Recipes;
 using SelfJudge.Runs.Folders;
 using SelfJudge.Runs.Reporting;
 using SelfJudge.Runs.Teaching;
@@ -23,7 +22,7 @@ internal static class LabelView
 
     /// <summary>Null if no person has been asked, or the folder is on another machine.</summary>
     public static Labelling? Read(RunFolder folder) =>
-        File.Exists(folder.Questions) ? Labelling.Of(folder, RecipeFile.LoadOfRun(folder.Recipe)) : null;
+        File.Exists(folder.Questions) ? Labelling.Of(folder, folder.LoadRecipe()) : null;
 
     /// <summary>Gives the status of a run that waits for labels their count, and the page's whole address.</summary>
     public static RunStatus Completed(RunStatus status, RunFolder folder, Uri? server)

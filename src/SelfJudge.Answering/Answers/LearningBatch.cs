@@ -33,7 +33,7 @@ internal sealed class LearningBatch(RunFolder folder, Recipe recipe)
 
     /// <summary>Null if the run is no learning batch.</summary>
     public static LearningBatch? Of(RunFolder? run) =>
-        run is not null && File.Exists(run.BatchPrompts) ? new(run, RecipeFile.LoadOfRun(run.Recipe)) : null;
+        run is not null && File.Exists(run.BatchPrompts) ? new(run, run.LoadRecipe()) : null;
 
     /// <summary>Checks the prompts and makes the run's recipe. It writes nothing.</summary>
     /// <returns>The batch, and the rows to give to <see cref="Store"/>.</returns>
@@ -82,7 +82,7 @@ internal sealed class LearningBatch(RunFolder folder, Recipe recipe)
         if (File.Exists(folder.Recipe))
             throw new UserError($"{folder.Path} holds a run already: give the new run another name");
         JsonLines.Write(folder.BatchPrompts, rows, PromptResult.Json);
-        AtomicFolder.WriteFile(folder.Recipe, RecipeFile.Render(recipe));
+        RunOrigin.Write(folder, recipe);
     }
 
     public IEnumerable<BatchPrompt> Prompts() => JsonLines.Read<BatchPrompt>(folder.BatchPrompts, PromptResult.Json);

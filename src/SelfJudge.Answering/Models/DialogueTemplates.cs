@@ -68,6 +68,6 @@ internal static class DialogueTemplates
         var run = parent is null ? null
             : new RunFolder(Path.GetFileName(parent) is "stages" or CheckpointExport.Folder ? Path.GetDirectoryName(parent)! : parent);
         return run is not null && (run.Path != parent || RunId.NameOf(folder) is "final" or "adapter") && RunMarker.IsRun(run)
-            && File.Exists(run.Recipe) ? RecipeFile.LoadOfRun(run.Recipe) : null;
+            && File.Exists(run.Recipe) ? run.LoadRecipe() : null;
     }
 }

@@ -1,6 +1,7 @@
 using SelfJudge.Modeling.Checkpoints;
 using SelfJudge.Preferences.Probes;
 using SelfJudge.Preferences.Templates;
+using SelfJudge.Runs.Folders;
 using SelfJudge.Runs.Judging;
 
 namespace SelfJudge.Answering.Models;
@@ -49,7 +50,8 @@ public sealed record JudgeChoice
             return model;
         if (Reader is null && Reads((model.Reader ?? model.Chain[0]).Folder, probe))
             return model;
-        var named = Reader ?? (Directory.Exists(probe.ReaderPath) ? probe.ReaderPath : null);
+        var stored = probe.ReaderPath is { } path ? RunOrigin.LocateFrom(model.Name, path) : null;
+        var named = Reader ?? (Directory.Exists(stored) ? stored : null);
         var template = model.Chain[^1].DialogueTemplate;
         if (named is not null && NamedModel.Resolve(named, template == DialogueTemplate.Auto ? null : template, null, option: "--reader")
             .Chain[0] is var reader && Reads(reader.Folder, probe))

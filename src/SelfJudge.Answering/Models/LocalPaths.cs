@@ -1,6 +1,7 @@
 using SelfJudge.Answering.Hub;
 using SelfJudge.Modeling.Checkpoints;
 using SelfJudge.Modeling.Gguf;
+using SelfJudge.Runs.Folders;
 using SelfJudge.Runs.Models;
 
 namespace SelfJudge.Answering.Models;
@@ -33,6 +34,7 @@ internal static class LocalPaths
         var (named, revision) = AdapterFolder.BaseOf(adapter);
         if (named is null)
             return null;
+        named = RunOrigin.LocateFrom(adapter, named);
         if (revision is null || HubName.Parse(named) is not { Path: "", Choice: null } name || Path.Exists(named))
             return OfModel(named, needsTokenizer: needsTokenizer);
         return HubFolders.IsRevision(revision)

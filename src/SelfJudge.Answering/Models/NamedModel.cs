@@ -82,7 +82,7 @@ internal static class NamedModel
 
     private static SubmittedModel OfRun(RunFolder folder, string? dialogueTemplate, string? judgeTemplate)
     {
-        var recipe = RecipeFile.LoadOfRun(folder.Recipe);
+        var recipe = folder.LoadRecipe();
         if (dialogueTemplate is not null)
             recipe = recipe with { Model = recipe.Model with { DialogueTemplate = dialogueTemplate } };
         var result = HandedOverModel.StageOf(folder, recipe);
@@ -93,6 +93,9 @@ internal static class NamedModel
         // A template that asks for the date is told today's, and not the run's.
         IReadOnlyList<ModelReference> Chain(string? stage) =>
             [.. RunModels.Chain($"submit/{folder.Path}", recipe, folder, stage).Select(m => m with { Date = null })];
+        if (Chain(result?.Name)[0].Folder is { } weights && !Directory.Exists(weights))
+            throw new UserError($"run {folder.Name} needs the model {weights}, which is gone: put it back, or write "
+                + $"its new place as model.path in {folder.Recipe}");
         return new SubmittedModel(output, Chain(result?.Name),
             judgeTemplate is null ? TaughtForms.OfResult(recipe, result, output) : [judgeTemplate], recipe.Answering)
         {

@@ -17,7 +17,7 @@ internal sealed class LoggedStep
         try
         {
             if (new FileInfo(folder.Metrics).Length is var length && length != _read.Length)
-                _read = (length, RecipeFile.LoadOfRun(folder.Recipe), MetricsLog.Read(folder.Metrics).LastOrDefault());
+                _read = (length, folder.LoadRecipe(), MetricsLog.Read(folder.Metrics).LastOrDefault());
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidDataException or RecipeException)
         {

@@ -55,7 +55,7 @@ public sealed partial class RunGrain([PersistentState("run")] IPersistentState<R
         }
         services.GetRequiredService<ChatJudges>().Graders.CheckRegistered(recipe);
         RunMarker.Claim(folder, RunMarker.Run);
-        if (File.Exists(folder.Recipe) && RecipeFile.Render(RecipeFile.LoadOfRun(folder.Recipe)) != RecipeFile.Render(recipe))
+        if (File.Exists(folder.Recipe) && RecipeFile.Render(folder.LoadRecipe()) != RecipeFile.Render(recipe))
             throw new RunFolderException(
                 $"{request.Folder} holds a run of another recipe: start this one in another folder, or go on with that one by 'resume "
                 + $"{request.Folder}'");

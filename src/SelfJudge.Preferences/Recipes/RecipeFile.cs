@@ -53,7 +53,12 @@ public static class RecipeFile
     /// <exception cref="RecipeException">The file is wrong; the message says where and how.</exception>
     public static Recipe LoadOfRun(string path) => Read(() => TreeOf(path), path, [], ofRun: true);
 
-    /// <summary>Reads the recipe stored in a run's result, as <see cref="LoadOfRun"/> does.</summary>
+    /// <param name="locate">Gives the present place of an absolute path in the recipe.</param>
+    internal static Recipe LoadOfRun(string path, Func<string, string> locate) =>
+        Read(() => TreeOf(path)?.Select(text => Path.IsPathFullyQualified(text) ? locate(text) : text), path, [],
+            ofRun: true);
+
+    /// <summary>Reads the recipe stored in a run's result, as <see cref="LoadOfRun(string)"/> does.</summary>
     /// <exception cref="RecipeException">The text is wrong; the message says where and how.</exception>
     public static Recipe ParseOfRun(string yaml, string name) =>
         Read(() => YamlReader.Read(yaml, line => $"{name}:{line}"), name, [], ofRun: true);

@@ -7,6 +7,15 @@ internal abstract record YamlValue(string Place)
     /// <summary>Whether nothing is written where a value could stand.</summary>
     public bool IsEmpty => this is YamlScalar { IsPlain: true, Text: "" or "~" or "null" or "Null" or "NULL" };
 
+    /// <summary>The same with every text replaced.</summary>
+    public YamlValue Select(Func<string, string> replace) => this switch
+    {
+        YamlScalar scalar => scalar with { Text = replace(scalar.Text) },
+        YamlList list => list with { Items = list.Items.ConvertAll(item => item.Select(replace)) },
+        _ => new YamlMap(Place, new(((YamlMap)this).Entries.Select(entry =>
+            KeyValuePair.Create(entry.Key, entry.Value with { Value = entry.Value.Value.Select(replace) })))),
+    };
+
     /// <summary>What it is, for an error message.</summary>
     public string Shown => this switch
     {

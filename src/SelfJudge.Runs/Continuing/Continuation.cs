@@ -34,7 +34,7 @@ internal sealed class Continuation(RunFolder run)
 
     public RunFolder Run => run;
 
-    public Recipe Earlier { get; } = RecipeFile.LoadOfRun(run.Recipe);
+    public Recipe Earlier { get; } = run.LoadRecipe();
 
     public StageRecipe Last => Earlier.Stages[^1];
 

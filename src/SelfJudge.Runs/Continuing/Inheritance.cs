@@ -27,7 +27,8 @@ internal static class Inheritance
     // Version 0.4.0 kept no history, but its earlier runs may still be there.
     private static RunHistory Rebuild(RunFolder run)
     {
-        var line = (Lineage.Find(run)?.Earlier ?? []).Select(earlier => new RunFolder(earlier.Folder));
+        var line = (Lineage.Find(run)?.Earlier ?? [])
+            .Select(earlier => new RunFolder(RunOrigin.Locate(run, earlier.Folder)));
         return KnownRuns.WithRecipes(line.Where(earlier => File.Exists(earlier.Result)))
             .Aggregate(RunHistory.None, (history, earlier) => Add(history, earlier.Folder, earlier.Recipe));
     }

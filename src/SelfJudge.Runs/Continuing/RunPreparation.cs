@@ -16,7 +16,7 @@ internal static class RunPreparation
         AtomicFolder.Clean(folder.Stages);
         // Keep a recipe that an earlier version wrote, so that this earlier version can still read it.
         if (!File.Exists(folder.Recipe))
-            AtomicFolder.WriteFile(folder.Recipe, RecipeFile.Render(recipe));
+            RunOrigin.Write(folder, recipe);
     }
 
     /// <exception cref="DataException">The data does not fit the recipe.</exception>

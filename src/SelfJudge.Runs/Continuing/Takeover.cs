@@ -26,7 +26,7 @@ internal sealed class Takeover(RunFolder folder, Recipe recipe)
             CopyProbe(from);
         if (Awaited is not { } run)
             return;
-        var earlier = RecipeFile.LoadOfRun(run.Recipe);
+        var earlier = run.LoadRecipe();
         foreach (var name in NeededModels())
             CopyModel(SourceOf(name, run, earlier), folder.OutputOf(recipe, recipe.StageNamed(name)));
         if (recipe.ProbeReader is not null)

@@ -43,7 +43,7 @@ public static class KnownRuns
         foreach (var run in runs.DistinctBy(run => run.Id))
             try
             {
-                read.Add((run, RecipeFile.LoadOfRun(run.Recipe)));
+                read.Add((run, run.LoadRecipe()));
             }
             catch (Exception e) when (e is RecipeException or IOException or UnauthorizedAccessException)
             {

@@ -29,7 +29,7 @@ internal static class RequestedRecipes
         if (!RunMarker.IsRun(folder) || !File.Exists(folder.Recipe))
             return request;
         var asked = Of(request);
-        var begun = RecipeFile.LoadOfRun(folder.Recipe);
+        var begun = folder.LoadRecipe();
         return begun.Rules.IsEarlierThan(asked.Rules)
             ? request with { Recipe = RecipeFile.Render(asked with { Revision = begun.Revision }) } : request;
     }

@@ -16,6 +16,9 @@ public sealed record RunFolder(string Path)
 
     public string Marker => In("run.json");
     public string Recipe => In("recipe.yaml");
+    /// <summary>Where it began, so that it finds what has moved with it.</summary>
+    internal string Origin => In("origin.json");
+
     /// <summary>The hashes of the files that the run learns from.</summary>
     public string Data => In("data-hashes.json");
 
@@ -103,6 +106,10 @@ public sealed record RunFolder(string Path)
         IsResult(recipe, stage) ? In(name) : Within(Stages, $"{stage.Name}.{name}");
 
     private static bool IsResult(Recipe recipe, StageRecipe stage) => recipe.Control is null && stage == recipe.Stages[^1];
+
+    /// <summary>Its recipe, with the paths as they are now.</summary>
+    /// <exception cref="RecipeException">The file is wrong.</exception>
+    internal Recipe LoadRecipe() => RecipeFile.LoadOfRun(Recipe, path => RunOrigin.Locate(this, path));
 
     /// <summary>TensorBoard's series of a stage.</summary>
     public string SeriesOf(string stage) => Within(TensorBoard, stage);

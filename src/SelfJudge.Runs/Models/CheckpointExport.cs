@@ -1,6 +1,5 @@
 using System.Text.RegularExpressions;
 using SelfJudge.Modeling.Checkpoints;
-using SelfJudge.Preferences.Recipes;
 using SelfJudge.Runs.Folders;
 
 namespace SelfJudge.Runs.Models;
@@ -22,7 +21,7 @@ public static partial class CheckpointExport
             return target;
         if (!File.Exists(file))
             return null;
-        var recipe = RecipeFile.LoadOfRun(run.Recipe);
+        var recipe = run.LoadRecipe();
         var stage = recipe.Stages.Where((_, i) => recipe.Stages.Take(i).Sum(s => (long)s.Steps) < step).LastOrDefault(recipe.Stages[0]);
         var snapshot = new CheckpointStore(run.Checkpoints, 0).Read(step);
         var start = RunModels.Chain(run.Id, recipe, run, stage.From)[0].Folder;

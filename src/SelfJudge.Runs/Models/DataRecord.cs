@@ -59,8 +59,9 @@ internal static class DataRecord
     {
         try
         {
-            return JsonSerializer.Deserialize<Dictionary<string, string>>(File.ReadAllText(run.Data))
+            var stored = JsonSerializer.Deserialize<Dictionary<string, string>>(File.ReadAllText(run.Data))
                 ?? throw new JsonException("it is empty");
+            return stored.ToDictionary(file => RunOrigin.Locate(run, file.Key), file => file.Value);
         }
         catch (JsonException e)
         {

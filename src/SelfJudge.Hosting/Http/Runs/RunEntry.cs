@@ -42,7 +42,7 @@ internal sealed record RunEntry(RunStatus Status, string State, Recipe? Recipe, 
         var state = known?.State.ToString().ToLowerInvariant();
         try
         {
-            var (recipe, last) = (RecipeFile.LoadOfRun(folder.Recipe), known is null ? MetricsLog.ReadLast(folder.Metrics) : null);
+            var (recipe, last) = (folder.LoadRecipe(), known is null ? MetricsLog.ReadLast(folder.Metrics) : null);
             var result = File.Exists(folder.Result) ? RunResult.Load(folder.Result) : null;
             if (recipe.Stages.FirstOrDefault(s => s.Name == last?.Stage) is { } stage)
                 status = status with { Stage = stage.Name, Step = last!.StageStep, StageSteps = stage.Steps, Metrics = last.Values };

@@ -98,7 +98,7 @@ internal static partial class RunsEndpoint
         if (!runs.TakesRuns || File.Exists(folder.Result) || RunHolder.Of(folder) is { IsCluster: false })
             throw new RunFolderException(
                 $"run {run} cannot be resumed here; try: selfjudge resume {ShellWord.Of(folder.Path)}");
-        var recipe = RecipeFile.Render(RecipeFile.LoadOfRun(folder.Recipe));
+        var recipe = RecipeFile.Render(folder.LoadRecipe());
         return await Begin(new NewRun(recipe, folder.Path), CallerOf(context), runs.Grains!, audit);
     }
 
