@@ -10,13 +10,17 @@ internal sealed class ConsoleNotes : IDisposable
     {
         ChatEndpoint.Waiting += Say;
         Notes.Said += Say;
+        Notes.Told += Tell;
     }
 
     public void Dispose()
     {
         ChatEndpoint.Waiting -= Say;
         Notes.Said -= Say;
+        Notes.Told -= Tell;
     }
 
-    private static void Say(string note) => Console.Error.WriteWrapped(note);
+    private static void Tell(string summary) => Console.Out.WriteWrapped(summary);
+
+    public static void Say(string note) => Console.Error.WriteWrapped(note);
 }

@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using SelfJudge.Hosting.Sessions;
 
 namespace SelfJudge.Client;
 

@@ -4,11 +4,11 @@ using System.Net.Sockets;
 using SelfJudge.Answering;
 using SelfJudge.Answering.Models;
 using SelfJudge.Answering.Replies;
-using SelfJudge.Client.Sessions;
 using SelfJudge.Client.SharedOptions;
 using SelfJudge.Client.Train;
 using SelfJudge.CommandLine;
 using SelfJudge.Hosting;
+using SelfJudge.Hosting.Sessions;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Preferences.Settings;
 using SelfJudge.Preferences.Templates;
@@ -78,7 +78,7 @@ internal sealed class ServeCommand
         var origins = (parse.GetValue(_origins) ?? []).Select(OriginOf).ToArray();
         var cluster = _cluster.Resolve(parse);
         var graders = _graders.ResolveForRequests(parse, cluster);
-        var device = GraderOption.Register(_device.Resolve(parse, cluster), graders);
+        var device = ClusterGraders.Register(_device.Resolve(parse, cluster), graders);
         using var models = new ServedModels(Served(parse, graders) with
         {
             WarningOfLoss = cluster is not null ? null : "this server loses its files and batches when it stops: to keep them, run "

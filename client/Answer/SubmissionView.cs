@@ -1,8 +1,8 @@
 using System.Diagnostics;
 using SelfJudge.Answering;
 using SelfJudge.Answering.Answers;
-using SelfJudge.Client.Sessions;
 using SelfJudge.Client.Train;
+using SelfJudge.Hosting.Sessions;
 
 namespace SelfJudge.Client.Answer;
 

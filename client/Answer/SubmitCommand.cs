@@ -5,11 +5,11 @@ using SelfJudge.Answering.Graders;
 using SelfJudge.Answering.Models;
 using SelfJudge.Client.Jobs;
 using SelfJudge.Client.Outputs;
-using SelfJudge.Client.Sessions;
 using SelfJudge.Client.SharedOptions;
 using SelfJudge.Client.Train;
 using SelfJudge.CommandLine;
 using SelfJudge.Hosting;
+using SelfJudge.Hosting.Sessions;
 using SelfJudge.Preferences.Recipes;
 
 namespace SelfJudge.Client.Answer;
@@ -44,7 +44,7 @@ internal sealed class SubmitCommand
     };
     private readonly GraderOption _graders = new("A reward function that chooses among the completions, in place of the model.");
     private readonly Option<string[]> _stop = new("--stop") { Description = "A completion ends before this text. It may be repeated." };
-    private readonly LearnOptions _learn = new();
+    private readonly LearnOption _learn = new();
     private readonly ProbeOptions _probe = new();
     private readonly SteeringOptions _steering = new();
     private readonly SamplingChoices _sampling = new();
@@ -87,7 +87,7 @@ internal sealed class SubmitCommand
     {
         var cluster = _cluster.Resolve(parse);
         var graders = _graders.ResolveForRequests(parse, cluster);
-        var device = GraderOption.Register(_device.Resolve(parse, cluster), graders);
+        var device = ClusterGraders.Register(_device.Resolve(parse, cluster), graders);
         var file = OutputFile.CheckUnlessPrinted(output, parse.GetValue(_prompts));
         var form = AnswerFile.FormOf(file, parse.GetValue(_short));
         using var prompts = await PromptFile.Open(parse.GetValue(_prompts)!, parse.GetValue(_columns), cancellation);
@@ -138,17 +138,20 @@ internal sealed class SubmitCommand
             : OutputFile.CheckUnlessPrinted(output, parse.GetValue(_prompts)) is { } path && !File.Exists(path) ? path
             : throw new UserError($"--out {output}: with --learn, name a file that is not there yet");
         var form = AnswerFile.FormOf(file, parse.GetValue(_short));
-        var (earlier, folder) = _learn.Resolve(parse, parse.GetValue(_model) ?? NamedModel.NewestRun(), cluster);
-        var choices = new LearningChoices(Given(_samples), _learn.Kl(parse),
-            _sampling.Resolve(parse, earlier.Earlier.Answering), Given(_sampling.Seed));
-        using var prompts = await PromptFile.Open(parse.GetValue(_prompts)!, parse.GetValue(_columns), cancellation);
-        var (batch, rows) = LearningBatch.Plan(earlier, folder, prompts, choices);
-        GraderOption.Check(batch.Recipe.Judge.Graders, cluster);
-        foreach (var line in earlier.Describe(batch.Recipe))
-            Notes.Say(line);
-        batch.Store(rows);
-        var verbose = parse.GetValue(CommandLineProgram.Verbose);
-        var code = await RunExecutor.Execute(batch.Recipe, folder, cluster, device, verbose, cancellation, detach);
+        await using var client = new SelfJudgeClient(cluster, device, parse.GetValue(CommandLineProgram.Verbose));
+        var run = await client.StartBatch(parse.GetValue(_model) ?? NamedModel.NewestRun(), new LearnOptions
+        {
+            Prompts = parse.GetValue(_prompts)!,
+            Output = _learn.Resolve(parse),
+            Columns = parse.GetValue(_columns),
+            Samples = Given(_samples),
+            Kl = _learn.Kl(parse),
+            Sampling = _sampling.Overrides(parse),
+            Seed = Given(_sampling.Seed),
+        }, cancellation);
+        var folder = run.Folder;
+        var batch = new LearningBatch(folder, run.Recipe);
+        var code = await RunExecutor.Attend(run, detach, pages: null, cancellation);
         if (file is not null && code == RunExecutor.Succeeded)
             return await new LearnedResults(batch).Fetch(file, form, SeparatorOption.Of(parse), false, cancellation);
         Notes.Say($"its answers: {PastedCommand.Of("results", folder.Name, "--wait", "--out", file ?? "answers.csv")}");

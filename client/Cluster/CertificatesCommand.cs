@@ -1,8 +1,8 @@
 using System.CommandLine;
 using System.Security.Cryptography;
 using SelfJudge.Answering;
-using SelfJudge.Client.Outputs;
 using SelfJudge.CommandLine;
+using SelfJudge.Hosting.Sessions;
 
 namespace SelfJudge.Client.Cluster;
 

@@ -1,8 +1,8 @@
 using System.CommandLine;
 using SelfJudge.Abstractions;
-using SelfJudge.Client.Sessions;
 using SelfJudge.Client.SharedOptions;
 using SelfJudge.Hosting;
+using SelfJudge.Hosting.Sessions;
 
 namespace SelfJudge.Client.Cluster;
 

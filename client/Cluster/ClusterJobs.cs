@@ -1,8 +1,8 @@
 using SelfJudge.Abstractions;
 using SelfJudge.Answering;
-using SelfJudge.Client.Sessions;
 using SelfJudge.Client.Train;
 using SelfJudge.Hosting;
+using SelfJudge.Hosting.Sessions;
 using SelfJudge.Preferences.Data;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Runs.Folders;

@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using SelfJudge.Abstractions;
 using SelfJudge.CommandLine;
 using SelfJudge.Hosting;
+using SelfJudge.Hosting.Sessions;
 
 namespace SelfJudge.Client.Cluster;
 

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using SelfJudge.Answering;
-using SelfJudge.Client.Sessions;
 using SelfJudge.Hosting;
+using SelfJudge.Hosting.Sessions;
 
 namespace SelfJudge.Client.Cluster;
 

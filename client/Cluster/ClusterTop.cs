@@ -1,8 +1,9 @@
 using System.CommandLine;
-using SelfJudge.Client.Sessions;
 using SelfJudge.Client.SharedOptions;
 using SelfJudge.CommandLine;
 using SelfJudge.Hosting;
+using SelfJudge.Hosting.Sessions;
+using SelfJudge.Runs.Reporting;
 using Spectre.Console;
 using Spectre.Console.Rendering;
 

@@ -7,6 +7,7 @@ using SelfJudge.Client.Train;
 using SelfJudge.CommandLine;
 using SelfJudge.Hosting;
 using SelfJudge.Hosting.Clustering;
+using SelfJudge.Hosting.Sessions;
 using SelfJudge.Modeling.Hosting;
 using SelfJudge.Modeling.Tensors;
 using SelfJudge.Preferences.Settings;

@@ -4,9 +4,9 @@ using System.Text.Json;
 using SelfJudge.Answering;
 using SelfJudge.Answering.Answers;
 using SelfJudge.Answering.Models;
-using SelfJudge.Client.Recipes;
 using SelfJudge.Client.SharedOptions;
 using SelfJudge.CommandLine;
+using SelfJudge.Hosting.Recipes;
 using SelfJudge.Modeling.Checkpoints;
 using SelfJudge.Modeling.Learning;
 using SelfJudge.Modeling.Tokenizers;
@@ -139,7 +139,7 @@ internal static class DataCommand
         PromptEncoder? encoder, IDialogueTemplate dialogue, JudgeTemplate judging)
     {
         Console.WriteLine($"rows: {report.Read} read, {report.Kept} kept, {pairs} pairs");
-        DataNotes.PrintSkipped(report, Console.Out);
+        DataNotes.PrintSkipped(report);
         Console.WriteLine($"templates: {dialogue.Name} for dialogues, {judging.Name} for judgments");
         if (lengths is not null)
             Console.WriteLine($"tokens per example: {string.Join(", ", lengths.Quantiles.Select(q => $"{q.Key} {q.Value}"))}; "

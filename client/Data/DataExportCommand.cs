@@ -3,8 +3,8 @@ using SelfJudge.Answering;
 using SelfJudge.Answering.Answers;
 using SelfJudge.Answering.Models;
 using SelfJudge.Client.Outputs;
-using SelfJudge.Client.Recipes;
 using SelfJudge.Client.SharedOptions;
+using SelfJudge.Hosting.Recipes;
 using SelfJudge.Modeling.Files;
 using SelfJudge.Preferences.Data;
 using SelfJudge.Preferences.Recipes;
@@ -66,7 +66,7 @@ internal static class DataExportCommand
             });
             Console.WriteLine($"{written} pairs in {file}, of {(labels is null ? $"{report.Read} rows" : "the teacher's labels")}"
                 + (answers > 0 ? $"; {answers} answers without a rejected counterpart are left out" : ""));
-            DataNotes.PrintSkipped(report, Console.Out);
+            DataNotes.PrintSkipped(report);
         });
         return command;
     }

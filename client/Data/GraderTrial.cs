@@ -2,10 +2,10 @@ using System.CommandLine;
 using System.Diagnostics;
 using SelfJudge.Answering.Graders;
 using SelfJudge.Answering.Models;
-using SelfJudge.Client.Recipes;
 using SelfJudge.Client.Sessions;
 using SelfJudge.Client.SharedOptions;
 using SelfJudge.CommandLine;
+using SelfJudge.Hosting.Recipes;
 using SelfJudge.Preferences.Data;
 using SelfJudge.Preferences.Judging;
 using SelfJudge.Preferences.Randomness;
@@ -59,7 +59,7 @@ internal sealed class GraderTrial
         }
 
         Console.WriteLine($"rows: {report.Read} read, {report.Kept} kept as prompts");
-        DataNotes.PrintSkipped(report, Console.Out);
+        DataNotes.PrintSkipped(report);
         Array.ForEach(tried, Print);
         Console.WriteLine(graders.Count == 0 ? "they have no pairs; --model and --grader try a reward function on them"
             : $"\nthe scores tell the answers apart in {tried.Count(row => row.Differs)} of {tried.Length} rows; only such rows teach");

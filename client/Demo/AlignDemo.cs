@@ -1,7 +1,7 @@
 using SelfJudge.Answering.Answers;
 using SelfJudge.Answering.Benchmarks;
 using SelfJudge.Client.Demo.Exercises;
-using SelfJudge.Client.Recipes;
+using SelfJudge.Hosting.Recipes;
 using SelfJudge.Preferences.Evaluation;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Preferences.Statistics;

@@ -1,3 +1,4 @@
+using SelfJudge.Runs.Reporting;
 using static SelfJudge.Client.Demo.DemoReport;
 
 namespace SelfJudge.Client.Demo;

@@ -1,13 +1,12 @@
 using System.CommandLine;
 using SelfJudge.Answering;
 using SelfJudge.Answering.Models;
-using SelfJudge.Client.Outputs;
-using SelfJudge.Client.Recipes;
-using SelfJudge.Client.Sessions;
 using SelfJudge.Client.SharedOptions;
 using SelfJudge.Client.Train;
 using SelfJudge.CommandLine;
 using SelfJudge.Hosting;
+using SelfJudge.Hosting.Recipes;
+using SelfJudge.Hosting.Sessions;
 using SelfJudge.Preferences.Evaluation;
 using SelfJudge.Preferences.Learning;
 using SelfJudge.Preferences.Recipes;

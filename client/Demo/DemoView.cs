@@ -1,8 +1,8 @@
 using SelfJudge.Answering.Answers;
 using SelfJudge.Client.Evaluate;
-using SelfJudge.Client.Sessions;
 using SelfJudge.Client.Train;
 using SelfJudge.Hosting;
+using SelfJudge.Hosting.Sessions;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Runs.Folders;
 using Spectre.Console;

@@ -5,10 +5,10 @@ using SelfJudge.Answering.Answers;
 using SelfJudge.Answering.Benchmarks;
 using SelfJudge.Answering.Models;
 using SelfJudge.Client.Demo.Exercises;
-using SelfJudge.Client.Sessions;
 using SelfJudge.Client.Train;
 using SelfJudge.CommandLine;
 using SelfJudge.Hosting;
+using SelfJudge.Hosting.Sessions;
 using SelfJudge.Modeling.Files;
 using SelfJudge.Runs.Folders;
 

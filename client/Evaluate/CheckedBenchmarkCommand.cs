@@ -5,11 +5,11 @@ using SelfJudge.Answering.Answers;
 using SelfJudge.Answering.Benchmarks;
 using SelfJudge.Answering.Models;
 using SelfJudge.Client.Outputs;
-using SelfJudge.Client.Sessions;
 using SelfJudge.Client.SharedOptions;
 using SelfJudge.Client.Train;
 using SelfJudge.CommandLine;
 using SelfJudge.Evaluation.Benchmarks;
+using SelfJudge.Hosting.Sessions;
 using SelfJudge.Modeling.Files;
 using SelfJudge.Preferences.Templates;
 

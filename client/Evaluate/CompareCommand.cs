@@ -2,11 +2,11 @@ using System.CommandLine;
 using SelfJudge.Answering;
 using SelfJudge.Answering.Graders;
 using SelfJudge.Client.Outputs;
-using SelfJudge.Client.Sessions;
 using SelfJudge.Client.SharedOptions;
 using SelfJudge.Client.Train;
 using SelfJudge.CommandLine;
 using SelfJudge.Evaluation.Comparisons;
+using SelfJudge.Hosting.Sessions;
 using SelfJudge.Preferences.Data;
 using SelfJudge.Preferences.Judging;
 using SelfJudge.Preferences.Sampling;
@@ -112,7 +112,8 @@ internal static class CompareCommand
             var priors = sides.Select(s => s.Model is null ? new MatchPrior() : prior.Resolve(parse, s.Model)).ToList();
             using var work = new ComparisonJob(sides, options, priors, named, rule, asked, parse.GetValue(samples),
                 parse.GetValue(sampling.Seed), file, new ProgressLines(parse.GetValue(json) ? Console.Error : Console.Out));
-            await using var session = new LazySession(called, GraderOption.Register(device.Resolve(parse, called), graded),
+            await using var session =
+                new LazySession(called, ClusterGraders.Register(device.Resolve(parse, called), graded),
                 parse.GetValue(CommandLineProgram.Verbose));
             var result = await work.Run(session.Grains, cancellation);
             if (result is null)

@@ -1,5 +1,5 @@
 using SelfJudge.Answering.Answers;
-using SelfJudge.Client.Sessions;
+using SelfJudge.Hosting.Sessions;
 
 namespace SelfJudge.Client.Evaluate;
 

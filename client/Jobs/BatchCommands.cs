@@ -2,12 +2,13 @@ using SelfJudge.Abstractions;
 using SelfJudge.Answering;
 using SelfJudge.Answering.Answers;
 using SelfJudge.Answering.Models;
-using SelfJudge.Client.Sessions;
 using SelfJudge.Client.SharedOptions;
 using SelfJudge.Client.Train;
 using SelfJudge.CommandLine;
 using SelfJudge.Hosting;
+using SelfJudge.Hosting.Sessions;
 using SelfJudge.Runs.Folders;
+using SelfJudge.Runs.Reporting;
 
 namespace SelfJudge.Client.Jobs;
 
@@ -104,18 +105,6 @@ internal sealed class BatchCommands(ClusterAddress cluster, string id, bool take
         Warn(batch);
         CheckHasNotFailed(batch);
         return batch.Done < batch.Total ? RunExecutor.Cancelled : RunExecutor.Succeeded;
-    });
-
-    /// <summary>Copies the results that are done, as JSON Lines.</summary>
-    public Task<int> CopyResults(TextWriter lines) => With(async (grains, batch) =>
-    {
-        if (batch.Endpoint is not null)
-            throw new UserError($"batch {id} holds requests of OpenAI's protocol, which keep no tournaments");
-        if (batch.Done < batch.Total)
-            Notes.Say($"note: {Describe(batch)}");
-        await foreach (var result in grains.ResultsOf(batch))
-            await lines.WriteAsync(result.Lines[0] + "\n");
-        return RunExecutor.Succeeded;
     });
 
     private static string Describe(BatchStatus batch) =>

@@ -4,9 +4,9 @@ using SelfJudge.Answering;
 using SelfJudge.Answering.Answers;
 using SelfJudge.Answering.Models;
 using SelfJudge.Client.Outputs;
-using SelfJudge.Client.Sessions;
 using SelfJudge.Client.SharedOptions;
 using SelfJudge.Hosting;
+using SelfJudge.Hosting.Sessions;
 using SelfJudge.Runs.Folders;
 
 namespace SelfJudge.Client.Jobs;

@@ -3,11 +3,12 @@ using SelfJudge.Abstractions;
 using SelfJudge.Answering;
 using SelfJudge.Answering.Answers;
 using SelfJudge.Answering.Models;
-using SelfJudge.Client.Sessions;
 using SelfJudge.Client.Train;
 using SelfJudge.Hosting;
+using SelfJudge.Hosting.Sessions;
 using SelfJudge.Runs.Folders;
 using SelfJudge.Runs.Models;
+using SelfJudge.Runs.Reporting;
 using SelfJudge.Runs.Stages;
 
 namespace SelfJudge.Client.Jobs;

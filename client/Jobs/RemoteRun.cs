@@ -1,6 +1,6 @@
 using SelfJudge.Abstractions;
 using SelfJudge.Answering;
-using SelfJudge.Client.Sessions;
+using SelfJudge.Hosting.Sessions;
 using SelfJudge.Runs.Folders;
 
 namespace SelfJudge.Client.Jobs;
@@ -13,7 +13,6 @@ internal static class RemoteRun
 {
     private static readonly TimeSpan CheckPeriod = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan ShutdownLimit = TimeSpan.FromSeconds(30);
-    private static readonly TimeSpan AnswerLimit = TimeSpan.FromSeconds(10), Patience = TimeSpan.FromMinutes(1);
 
     /// <summary>Where the run stands.</summary>
     /// <exception cref="TimeoutException">The process that was asked is gone.</exception>
@@ -27,24 +26,6 @@ internal static class RemoteRun
                 throw new TimeoutException("the process is gone");
             }
         return await answer;
-    }
-
-    /// <summary>Where a run stands that a cluster executes whose silos may die: as long as one may be taking its place, it is asked
-    /// again.</summary>
-    /// <exception cref="OrleansException">No silo answers in a minute.</exception>
-    public static async Task<RunStatus> GetStatus(IRunGrain run)
-    {
-        // From the first failure on: a machine that slept finds its question overdue.
-        for (long? since = null; ;)
-            try
-            {
-                return await run.GetStatus().WaitAsync(AnswerLimit);
-            }
-            catch (Exception e) when (e is OrleansException or TimeoutException
-                && TimeProvider.System.GetElapsedTime(since ??= TimeProvider.System.GetTimestamp()) < Patience)
-            {
-                await Task.Delay(CheckPeriod);
-            }
     }
 
     /// <summary>What is left of a run whose process answers no more.</summary>

@@ -1,7 +1,7 @@
 using System.CommandLine;
 using SelfJudge.Answering.Models;
-using SelfJudge.Client.Sessions;
 using SelfJudge.Client.SharedOptions;
+using SelfJudge.Hosting.Sessions;
 using SelfJudge.Runs.Folders;
 using SelfJudge.Runs.Teaching;
 

@@ -1,8 +1,8 @@
 using System.CommandLine;
 using SelfJudge.Answering;
 using SelfJudge.Answering.Models;
-using SelfJudge.Client.Sessions;
 using SelfJudge.Client.SharedOptions;
+using SelfJudge.Hosting.Sessions;
 using SelfJudge.Runs.Folders;
 
 namespace SelfJudge.Client.Jobs;

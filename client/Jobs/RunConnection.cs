@@ -1,8 +1,8 @@
 using SelfJudge.Abstractions;
 using SelfJudge.Answering;
 using SelfJudge.Answering.Models;
-using SelfJudge.Client.Sessions;
 using SelfJudge.CommandLine;
+using SelfJudge.Hosting.Sessions;
 using SelfJudge.Runs.Folders;
 
 namespace SelfJudge.Client.Jobs;

@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 using SelfJudge.Abstractions;
 using SelfJudge.Answering;
 using SelfJudge.Answering.Models;
-using SelfJudge.Client.Sessions;
+using SelfJudge.Hosting.Sessions;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Runs.Folders;
 

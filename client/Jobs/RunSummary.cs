@@ -1,4 +1,4 @@
-using SelfJudge.Client.Sessions;
+using SelfJudge.Hosting.Sessions;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Runs.Folders;
 using SelfJudge.Runs.Logs;

@@ -1,9 +1,9 @@
 using System.CommandLine;
 using SelfJudge.Answering;
 using SelfJudge.Answering.Models;
-using SelfJudge.Client.Outputs;
 using SelfJudge.Client.SharedOptions;
 using SelfJudge.CommandLine;
+using SelfJudge.Hosting.Sessions;
 using SelfJudge.Modeling.Checkpoints;
 using SelfJudge.Modeling.Gguf;
 using SelfJudge.Runs.Folders;

@@ -1,6 +1,7 @@
 using SelfJudge.Abstractions;
 using SelfJudge.Answering;
 using SelfJudge.Answering.Answers;
+using SelfJudge.Hosting.Sessions;
 
 namespace SelfJudge.Client.Outputs;
 

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using SelfJudge.Answering;
 using SelfJudge.CommandLine;
+using SelfJudge.Hosting.Recipes;
 using SelfJudge.Preferences.Recipes;
 
 namespace SelfJudge.Client.Recipes;

@@ -1,6 +1,6 @@
 using SelfJudge.Abstractions;
-using SelfJudge.Client.Sessions;
 using SelfJudge.Client.Train;
+using SelfJudge.Hosting.Sessions;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Reproduction;
 using SelfJudge.Runs.Folders;

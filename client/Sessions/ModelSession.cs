@@ -3,6 +3,7 @@ using SelfJudge.Answering;
 using SelfJudge.Answering.Models;
 using SelfJudge.Answering.Replies;
 using SelfJudge.CommandLine;
+using SelfJudge.Hosting.Sessions;
 using SelfJudge.Preferences.Sampling;
 using SelfJudge.Preferences.Templates;
 

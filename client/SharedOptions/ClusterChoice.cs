@@ -1,19 +1,16 @@
 using System.CommandLine;
 using SelfJudge.Answering;
-using SelfJudge.Client.Sessions;
 using SelfJudge.CommandLine;
 using SelfJudge.Hosting;
 using SelfJudge.Hosting.Clustering;
+using SelfJudge.Hosting.Sessions;
 
 namespace SelfJudge.Client.SharedOptions;
 
 /// <summary>The options that name a running cluster, and show it who calls.</summary>
 internal sealed class ClusterChoice
 {
-    public const string Variable = "SELFJUDGE_CLUSTER", LocalByDefault = "The default is local.";
-
-    private static readonly string HowToWrite =
-        $"write the gateway of a silo as HOST:PORT, such as 127.0.0.1:30000, or the cluster's server as {ClusterStore.Addresses}, or local";
+    public const string Variable = ClusterAddress.Variable, LocalByDefault = "The default is local.";
 
     private readonly Option<string?> _cluster;
     private readonly TlsOptions _tls = new();
@@ -26,7 +23,7 @@ internal sealed class ClusterChoice
             Description = $"A running cluster: local for that of 'cluster up', a silo's gateway as HOST:PORT, or its server as "
                 + $"{ClusterStore.Addresses}. {Variable} can name it too. {otherwise}",
         };
-        _cluster.Validators.Add(result => AddressErrors.Refuse(result, IsOne, HowToWrite));
+        _cluster.Validators.Add(result => AddressErrors.Refuse(result, IsOne, ClusterAddress.HowToWrite));
     }
 
     public void AddTo(Command command)
@@ -42,29 +39,18 @@ internal sealed class ClusterChoice
 
     /// <summary>The cluster that is named; null where none is.</summary>
     /// <exception cref="UserError">The gateway's host is unknown.</exception>
-    public ClusterAddress? Named(ParseResult parse) => (parse.GetValue(_cluster) ?? Environment.GetEnvironmentVariable(Variable)) switch
-    {
-        null or "" => null,
-        LocalCluster.Name => Local(parse),
-        var text when IsOne(text) => ClusterAddress.Parse(text) with { Tls = Certificates(parse) },
-        var text => throw new UserError($"{Variable}={AddressErrors.Describe(text, HowToWrite)}"),
-    };
+    public ClusterAddress? Named(ParseResult parse) => parse.GetValue(_cluster) is { } text
+        ? ClusterAddress.Named(text, Certificates(parse)) : ClusterAddress.OfEnvironment(Certificates(parse));
 
     /// <summary>Whether the command line names a cluster, and not only the environment.</summary>
     public bool IsGiven(ParseResult parse) => parse.GetValue(_cluster) is not null;
 
     /// <summary>The cluster that is named, or else the local one.</summary>
     /// <exception cref="UserError">The local one is meant, and is not up.</exception>
-    public ClusterAddress OrLocal(ParseResult parse) => Named(parse) ?? Local(parse);
+    public ClusterAddress OrLocal(ParseResult parse) => Named(parse) ?? ClusterAddress.Local(Certificates(parse));
 
     /// <summary>The certificates that are named, which may be for a cluster that is known otherwise.</summary>
     public TlsFiles? Certificates(ParseResult parse) => _tls.Get(parse);
 
     private static bool IsOne(string text) => text == LocalCluster.Name || ClusterAddress.IsOne(text);
-
-    private ClusterAddress Local(ParseResult parse)
-    {
-        var local = LocalCluster.Require();
-        return ClusterAddress.Parse(local.Cluster) with { Tls = Certificates(parse) ?? local.Tls };
-    }
 }

@@ -1,9 +1,8 @@
 using System.CommandLine;
 using SelfJudge.Answering;
-using SelfJudge.Client.Sessions;
 using SelfJudge.CommandLine;
+using SelfJudge.Hosting.Sessions;
 using SelfJudge.Modeling.Hosting;
-using SelfJudge.Modeling.Tensors;
 using SelfJudge.Preferences.Settings;
 
 namespace SelfJudge.Client.SharedOptions;
@@ -39,17 +38,6 @@ internal sealed class DeviceOptions
         var workers = parse.GetValue(_workers);
         if (cluster is not null && workers is not null)
             throw new UserError("--workers and --cluster contradict each other: start the silo with this option");
-        try
-        {
-            var resolved = TorchDevices.Resolve(device ?? TorchDevices.Cpu);
-            return new DeviceChoice(resolved, dtype is null ? WeightDtype.Auto : WeightDtypes.Resolve(dtype, resolved))
-            {
-                Workers = workers ?? Environment.ProcessorCount,
-            };
-        }
-        catch (DeviceException e)
-        {
-            throw new UserError($"--{e.Message}");
-        }
+        return DeviceChoice.Of(device, dtype, workers);
     }
 }

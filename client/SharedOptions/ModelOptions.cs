@@ -58,13 +58,15 @@ internal sealed class SamplingChoices
             command.Add(option);
     }
 
-    public SamplingOptions Resolve(ParseResult parse, SamplingOptions defaults) => defaults.With(new SamplingOverrides
+    public SamplingOptions Resolve(ParseResult parse, SamplingOptions defaults) => defaults.With(Overrides(parse));
+
+    public SamplingOverrides Overrides(ParseResult parse) => new()
     {
         Temperature = parse.GetValue(_temperature),
         TopP = parse.GetValue(_topP),
         TopK = parse.GetValue(_topK),
         MaxNewTokens = parse.GetValue(_maxNewTokens),
-    });
+    };
 
     private static Option<T?> Of<T>(string name, string key, T usual)
         where T : struct, System.Numerics.INumber<T>

@@ -1,9 +1,9 @@
 using System.CommandLine;
 using SelfJudge.Answering;
 using SelfJudge.Answering.Models;
-using SelfJudge.Client.Sessions;
 using SelfJudge.CommandLine;
 using SelfJudge.Hosting;
+using SelfJudge.Hosting.Sessions;
 using SelfJudge.Preferences.Settings;
 
 namespace SelfJudge.Client.SharedOptions;

@@ -1,9 +1,9 @@
 using System.CommandLine;
 using SelfJudge.Answering.Models;
-using SelfJudge.Client.Outputs;
-using SelfJudge.Client.Recipes;
 using SelfJudge.Client.SharedOptions;
 using SelfJudge.CommandLine;
+using SelfJudge.Hosting.Recipes;
+using SelfJudge.Hosting.Sessions;
 
 namespace SelfJudge.Client.Train;
 

@@ -1,8 +1,8 @@
 using System.CommandLine;
 using SelfJudge.Answering;
-using SelfJudge.Client.Recipes;
 using SelfJudge.Client.SharedOptions;
 using SelfJudge.CommandLine;
+using SelfJudge.Hosting.Recipes;
 using SelfJudge.Preferences.Data;
 using SelfJudge.Preferences.Methods;
 using SelfJudge.Preferences.Recipes;

@@ -1,6 +1,7 @@
 using SelfJudge.Abstractions;
 using SelfJudge.CommandLine;
 using SelfJudge.Hosting;
+using SelfJudge.Hosting.Sessions;
 using SelfJudge.Runs.Folders;
 using SelfJudge.Runs.Reporting;
 using SelfJudge.Runs.Teaching;

@@ -1,3 +1,4 @@
+using SelfJudge.Hosting.Sessions;
 using SelfJudge.Preferences.Evaluation;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Runs.Folders;

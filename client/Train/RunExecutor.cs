@@ -1,14 +1,10 @@
 using SelfJudge.Abstractions;
-using SelfJudge.Answering;
-using SelfJudge.Client.Jobs;
-using SelfJudge.Client.Sessions;
-using SelfJudge.Client.SharedOptions;
 using SelfJudge.CommandLine;
 using SelfJudge.Hosting;
+using SelfJudge.Hosting.Sessions;
 using SelfJudge.Preferences.Evaluation;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Runs.Folders;
-using SelfJudge.Runs.Graders;
 
 namespace SelfJudge.Client.Train;
 
@@ -26,12 +22,20 @@ internal static class RunExecutor
     public static async Task<int> Execute(Recipe recipe, RunFolder folder, ClusterAddress? cluster, DeviceChoice device, bool verbose,
         CancellationToken cancellation, bool detach = false, PagesServer? pages = null)
     {
+        await using var client = new SelfJudgeClient(cluster, device, verbose);
+        return await Execute(client, recipe, folder, detach, pages, cancellation);
+    }
+
+    public static async Task<int> Execute(SelfJudgeClient client, Recipe recipe, RunFolder folder, bool detach,
+        PagesServer? pages, CancellationToken cancellation)
+    {
+        var run = await client.Start(recipe, folder);
         if (pages is null || detach || !AsksPerson(recipe))
-            return await Run(recipe, folder, cluster, device, verbose, detach, pages, cancellation);
+            return await Attend(run, detach, pages, cancellation);
         // The model is tried in a session of its own, which does not hold the run's folder.
-        await using var hosts = new LazySession(cluster, device, verbose);
+        await using var hosts = client.OpenLazily();
         pages.Catalog.OpenHosts = hosts.Grains;
-        var code = await Run(recipe, folder, cluster, device, verbose, detach, pages, cancellation);
+        var code = await Attend(run, detach, pages, cancellation);
         if (code == Succeeded)
             await LabelView.Stay(pages, folder, cancellation);
         else
@@ -41,28 +45,21 @@ internal static class RunExecutor
 
     private static bool AsksPerson(Recipe recipe) => recipe.Stages.Any(stage => stage.Teacher is { IsPerson: true });
 
-    private static async Task<int> Run(Recipe recipe, RunFolder folder, ClusterAddress? cluster, DeviceChoice device,
-        bool verbose, bool detach, PagesServer? pages, CancellationToken cancellation)
+    /// <summary>Follows a run that has just been started, and then ends its session.</summary>
+    public static async Task<int> Attend(StartedRun started, bool detach, PagesServer? pages,
+        CancellationToken cancellation)
     {
-        GraderOption.Check(recipe.Judge.Graders, cluster);
-        device = GraderOption.Register(device, recipe.Judge.Graders);
-        // A recipe may come from anybody.
-        foreach (var grader in device.Graders.Where(grader => (grader.Program ?? grader.Python ?? grader.Address) is not null))
-            Notes.Say(grader.Address is { } address ? $"grader {grader.Name} sends prompts and answers to {address}"
-                : $"grader {grader.Name} starts a program in {grader.Directory}: {grader.Program ?? grader.Python}");
-        await using var session = cluster is null ? await Session.Embed(folder, device, verbose) : await Session.Connect(cluster, folder);
+        await using var held = started;
+        var (recipe, folder, cluster, session) = started;
         // A person who is to label gets that one address.
         var asksPerson = AsksPerson(recipe);
         var dashboard = session.Dashboard is null || asksPerson ? "" : $"; dashboard {session.Dashboard}";
         Console.WriteLine($"run {folder.Name} in {folder.Path}{dashboard}");
-        var run = session.Grains.GetGrain<IRunGrain>(folder.Id);
-        KnownRuns.Note(folder);
+        var run = started.Grain;
         using var shown = pages?.Show(session.Grains, session.Dashboard);
         if (pages is not null && !detach && !asksPerson)
             Console.WriteLine($"watch it at {PageKey.Link(pages.Address)}");
         var server = pages?.Address ?? session.Dashboard;
-        // Before its address is given, so that the page finds the run.
-        await run.Start(new RunRequest(RecipeFile.Render(recipe), folder.Path));
         if (server is not null && !detach && asksPerson)
             LabelView.Offer(LabelView.PageOf(server, folder));
         else if (cluster?.PageOf($"/runs/{Uri.EscapeDataString(folder.Id)}{(asksPerson ? "/label" : "")}") is { } page)
@@ -70,18 +67,13 @@ internal static class RunExecutor
         if (cluster is null)
         {
             using var stop = new RunStop(run, folder, cancellation);
-            return await Follow(run, folder, () => RemoteRun.GetStatus(run), CancellationToken.None, server);
+            return await Follow(run, folder, started.GetStatus, CancellationToken.None, server);
         }
-        // The run continues even if this console exits.
-        session.HandOver(true);
         if (!detach)
         {
-            var status = await Watch(folder, () => cluster.AskRun(folder.Id, run.GetStatus), server, cancellation);
+            var status = await Watch(folder, started.GetStatus, server, cancellation);
             if (RunView.IsOver(status.State))
-            {
-                session.HandOver(false);
                 return await Tell(run, folder, status, server);
-            }
         }
         Console.WriteLine($"run {folder.Id} goes on in the cluster at {cluster}; follow it with: "
             + $"{PastedCommand.Of("watch", folder.Path)}, stop it with: {PastedCommand.Of("cancel", folder.Path)}");
@@ -116,17 +108,11 @@ internal static class RunExecutor
                 LabelView.PrintSaved(folder);
                 return Cancelled;
             case RunState.Failed:
-                var made = Directory.Exists(folder.Path) ? $"\nwhat it made is in {folder.Path}; {WhatNext(status, folder)}" : "";
-                Console.Error.WriteWrapped($"the run failed: {status.Message}{made}");
+                Console.Error.WriteWrapped(StartedRun.DescribeFailure(status, folder));
                 return Failed;
             default:
                 Console.WriteLine($"run {folder.Name} goes on");
                 return Succeeded; // The watcher has seen enough.
         }
     }
-
-    private static string WhatNext(RunStatus status, RunFolder folder) => status.CanResume
-        ? $"fix the cause, then go on with: {PastedCommand.Of("resume", folder.Path)}"
-            + (FailedRow.IsNamedIn(status.Message) ? $"\nif you mend that row, first delete {folder.Data}" : "")
-        : "a resumed run would fail again: start one with other settings, in another folder";
 }

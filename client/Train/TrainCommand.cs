@@ -1,10 +1,10 @@
 using System.CommandLine;
 using SelfJudge.Answering;
 using SelfJudge.Answering.Models;
-using SelfJudge.Client.Outputs;
-using SelfJudge.Client.Recipes;
 using SelfJudge.Client.SharedOptions;
 using SelfJudge.CommandLine;
+using SelfJudge.Hosting.Recipes;
+using SelfJudge.Hosting.Sessions;
 
 namespace SelfJudge.Client.Train;
 
@@ -55,7 +55,7 @@ internal static class TrainCommand
             var computing = device.Resolve(parse, called);
             string[] own = [.. form.Settings(parse), .. ThinkingOption.Settings(parse),
                 .. CommonOptions.SettingsWith(parse.GetValue(settings), parse.GetValue(columns))];
-            var graded = feedback.Settings(parse, called, own,
+            var graded = feedback.Resolve(parse).Settings(called, own,
                 all => RunRecipe.Read(named, parse.GetValue(model), parse.GetValue(data) ?? [], [], all));
             var (resolved, read) = RunRecipe.Load(named, parse.GetValue(model), parse.GetValue(data) ?? [], [], [.. graded, .. own]);
             RunPreflight.NoteRevision(named, parse.GetValue(settings) ?? []);

@@ -1,5 +1,6 @@
 using SelfJudge.Answering;
 using SelfJudge.Client.Sessions;
+using SelfJudge.Hosting.Sessions;
 using SelfJudge.Runs.Folders;
 using SelfJudge.Tests.Shared;
 

@@ -1,5 +1,6 @@
 using SelfJudge.Answering;
 using SelfJudge.Client.Outputs;
+using SelfJudge.Hosting.Sessions;
 using SelfJudge.Tests.Shared;
 
 namespace SelfJudge.Client.Tests;

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using SelfJudge.Hosting.Sessions;
 using SelfJudge.Tests.Shared;
 
 namespace SelfJudge.Client.Tests;

@@ -3,6 +3,8 @@ using SelfJudge.Answering;
 using SelfJudge.Client.Jobs;
 using SelfJudge.Client.Recipes;
 using SelfJudge.Client.Sessions;
+using SelfJudge.Hosting.Recipes;
+using SelfJudge.Hosting.Sessions;
 using SelfJudge.Runs.Folders;
 using SelfJudge.Tests.Shared;
 

@@ -2,6 +2,7 @@ using SelfJudge.Client.Evaluate;
 using SelfJudge.Client.Recipes;
 using SelfJudge.Client.Train;
 using SelfJudge.Evaluation.Comparisons;
+using SelfJudge.Hosting.Recipes;
 using SelfJudge.Preferences.Evaluation;
 using SelfJudge.Preferences.Judging;
 using SelfJudge.Preferences.Recipes;

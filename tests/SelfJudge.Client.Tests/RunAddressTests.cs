@@ -1,4 +1,5 @@
 using SelfJudge.Client.Sessions;
+using SelfJudge.Hosting.Sessions;
 using SelfJudge.Runs.Folders;
 using SelfJudge.Tests.Shared;
 

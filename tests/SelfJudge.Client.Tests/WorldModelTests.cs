@@ -1,6 +1,7 @@
 using SelfJudge.Answering;
 using SelfJudge.Answering.Models;
 using SelfJudge.Client.Recipes;
+using SelfJudge.Hosting.Recipes;
 using SelfJudge.Modeling.Hosting;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Tests.Shared;

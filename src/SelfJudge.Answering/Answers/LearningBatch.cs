@@ -16,7 +16,7 @@ using SelfJudge.Runs.Models;
 namespace SelfJudge.Answering.Answers;
 
 /// <summary>What a user may choose for a learning batch. All else is as in the run that it continues.</summary>
-internal sealed record LearningChoices(int? Samples, double? Kl, SamplingOptions Sampling, ulong? Seed = null);
+internal sealed record LearningChoices(int? Samples, double? Kl, SamplingOverrides Sampling, ulong? Seed = null);
 
 /// <summary>A run that answers a batch of prompts and learns from their tournaments, seen as a batch.</summary>
 internal sealed class LearningBatch(RunFolder folder, Recipe recipe)
@@ -35,18 +35,36 @@ internal sealed class LearningBatch(RunFolder folder, Recipe recipe)
     public static LearningBatch? Of(RunFolder? run) =>
         run is not null && File.Exists(run.BatchPrompts) ? new(run, run.LoadRecipe()) : null;
 
-    /// <summary>Checks the prompts and makes the run's recipe. It writes nothing.</summary>
-    /// <returns>The batch, and the rows to give to <see cref="Store"/>.</returns>
+    /// <summary>Checks the prompts, makes the run's folder and starts it, for consoles, programs and pages.</summary>
+    /// <param name="check">May refuse the recipe before anything is written.</param>
     /// <exception cref="UserError">The earlier run has nothing to learn from, or the choices do not fit it.</exception>
-    public static (LearningBatch Batch, IEnumerable<BatchPrompt> Rows) Plan(Continuation earlier, RunFolder folder,
+    public static async Task<T> Start<T>(Continuation earlier, RunFolder folder, PromptFile prompts,
+        LearningChoices choices, Action<Recipe> check, Func<Recipe, Task<T>> begin)
+    {
+        var (batch, rows) = Plan(earlier, folder, prompts, choices);
+        check(batch.Recipe);
+        batch.Store(rows);
+        try
+        {
+            return await begin(batch.Recipe);
+        }
+        catch (Exception e) when (e is UnauthorizedAccessException or RecipeException)
+        {
+            new RunRemoval(folder, keepsResult: false).Remove();
+            throw;
+        }
+    }
+
+    private static (LearningBatch Batch, IEnumerable<BatchPrompt> Rows) Plan(Continuation earlier, RunFolder folder,
         PromptFile prompts, LearningChoices choices)
     {
         if (!earlier.HasJudge)
             throw NoJudge(earlier.Run.Name);
         var next = earlier.Next(needsWinner: true);
+        var sampling = earlier.Earlier.Answering.With(choices.Sampling);
         var stage = StageOf(next, choices, earlier.Run.Name);
         // Only its template and length are used, so the earlier run need not have its weights yet.
-        var model = new SubmittedModel(folder.Name, RunModels.Chain("", next, folder, null), [], choices.Sampling)
+        var model = new SubmittedModel(folder.Name, RunModels.Chain("", next, folder, null), [], sampling)
             .GradedBy(next.Judge.Graders);
         prompts.Check(() => model);
         var rows = prompts.Read(model);
@@ -59,9 +77,9 @@ internal sealed class LearningBatch(RunFolder folder, Recipe recipe)
             {
                 Name = NamedModel.ShortName(prompts.Name),
                 Prompts = count,
-                MaxNewTokens = choices.Sampling.MaxNewTokens,
+                MaxNewTokens = sampling.MaxNewTokens,
             },
-            Sampling = choices.Sampling with { MaxNewTokens = next.Sampling.MaxNewTokens },
+            Sampling = sampling with { MaxNewTokens = next.Sampling.MaxNewTokens },
             Stages = [stage with { Steps = 1 + (count - 1) / stage.Prompts }],
         };
         recipe = RecipeFile.With(recipe, $"continuing {earlier.Run.Name}", []);
@@ -74,7 +92,7 @@ internal sealed class LearningBatch(RunFolder folder, Recipe recipe)
             + "--data, --teacher or --grader, and name that run");
 
     /// <summary>Makes the run's folder, from which any process can then start or resume it.</summary>
-    public void Store(IEnumerable<BatchPrompt> rows)
+    private void Store(IEnumerable<BatchPrompt> rows)
     {
         RunMarker.Claim(folder, RunMarker.Run);
         // Two submissions may have chosen the same name.
@@ -145,7 +163,7 @@ internal sealed class LearningBatch(RunFolder folder, Recipe recipe)
             stage = stage with { Kl = kl, Loss = new(), Labels = new() };
         if (stage.Kl == 0)
             throw new UserError($"at a distance of 0, {earlier} learns nothing: give --kl 5, or leave out --learn");
-        return stage.Samples > 1 && choices.Sampling.Temperature > 0 ? stage
+        return stage.Samples > 1 && next.Sampling.With(choices.Sampling).Temperature > 0 ? stage
             : throw new UserError("a batch learns from samples that differ: give --samples 2 or more, and a "
                 + "--temperature above 0");
     }

@@ -22,10 +22,18 @@ public static class RecipeFile
 
     /// <summary>Reads a recipe, but ignores keys that a stage's method lacks and reports them to <paramref name="warn"/>.</summary>
     /// <exception cref="RecipeException">The file or a setting is wrong; the message says where and how.</exception>
-    public static Recipe Load(string path, IEnumerable<string>? settings, Action<string> warn)
+    public static Recipe Load(string path, IEnumerable<string>? settings, Action<string> warn) =>
+        ReadLeniently(() => TreeOf(path), path, settings, warn);
+
+    /// <summary>The same for a text.</summary>
+    internal static Recipe ParseLeniently(string yaml, string name, string[] settings, Action<string> warn) =>
+        ReadLeniently(() => YamlReader.Read(yaml, line => $"{name}:{line}"), name, settings, warn);
+
+    private static Recipe ReadLeniently(Func<YamlValue?> read, string name, IEnumerable<string>? settings,
+        Action<string> warn)
     {
         var unused = new List<(string Place, string Key)>();
-        var recipe = Read(() => TreeOf(path), path, [.. settings ?? []], ofRun: false, unused);
+        var recipe = Read(read, name, [.. settings ?? []], ofRun: false, unused);
         if (unused.Count > 0)
             warn($"{unused[0].Place}: ignored, because the stage's method does not use it: "
                 + string.Join(", ", unused.Select(u => u.Key)));

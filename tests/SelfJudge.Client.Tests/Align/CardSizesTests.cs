@@ -1,6 +1,8 @@
 using SelfJudge.Client.Align;
 using SelfJudge.Client.Recipes;
 using SelfJudge.Client.Train;
+using SelfJudge.Hosting.Aligning;
+using SelfJudge.Hosting.Recipes;
 using SelfJudge.Modeling.Hosting;
 using SelfJudge.Modeling.Native;
 using SelfJudge.Preferences.Recipes;

@@ -2,8 +2,11 @@ using System.Globalization;
 using SelfJudge.Answering;
 using SelfJudge.Client.Align;
 using SelfJudge.Client.Recipes;
+using SelfJudge.Hosting.Aligning;
+using SelfJudge.Hosting.Recipes;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Runs.Planning;
+using SelfJudge.Runs.Reporting;
 
 namespace SelfJudge.Client.Tests.Align;
 

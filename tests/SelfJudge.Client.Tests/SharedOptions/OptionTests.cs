@@ -5,6 +5,7 @@ using SelfJudge.Answering.Models;
 using SelfJudge.Client.Sessions;
 using SelfJudge.Client.SharedOptions;
 using SelfJudge.CommandLine;
+using SelfJudge.Hosting.Sessions;
 using SelfJudge.Modeling.Hosting;
 using SelfJudge.Preferences.Sampling;
 using SelfJudge.Tests.Shared;

@@ -5,6 +5,8 @@ using SelfJudge.Answering;
 using SelfJudge.Client.Recipes;
 using SelfJudge.Client.Sessions;
 using SelfJudge.Client.Train;
+using SelfJudge.Hosting.Recipes;
+using SelfJudge.Hosting.Sessions;
 using SelfJudge.Tests.Shared;
 
 namespace SelfJudge.Client.Tests.Train;

@@ -1,5 +1,6 @@
 using SelfJudge.Client.Recipes;
 using SelfJudge.Client.Train;
+using SelfJudge.Hosting.Recipes;
 using SelfJudge.Preferences.Evaluation;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Runs.Folders;

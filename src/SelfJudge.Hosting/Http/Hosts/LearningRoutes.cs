@@ -40,24 +40,19 @@ internal static class LearningRoutes
         // A request never names a path: the new run lies beside the one that it continues.
         var folder = new RunFolder(Path.GetFullPath(Path.Combine(earlier.Run.Path, "..", form.Learn)));
         using var prompts = await NewBatchRoute.Receive(http, form.Name, form.Column);
-        var sampling = earlier.Earlier.Answering.With(new() { MaxNewTokens = form.Tokens });
-        var (batch, rows) = LearningBatch.Plan(earlier, folder, prompts, new(form.Samples, form.Kl, sampling));
-        options.Roots?.Check(new RunRequest(RecipeFile.Render(batch.Recipe), folder.Path));
-        if (Path.Exists(folder.Path))
-            throw new UserError($"'{form.Learn}' is there already: give the new run another name");
-        batch.Store(rows);
-        try
-        {
-            await RunsEndpoint.Begin(batch.Recipe, folder, http, grains);
-        }
-        catch (Exception e) when (e is UnauthorizedAccessException or RecipeException)
-        {
-            new RunRemoval(folder, keepsResult: false).Remove();
-            throw;
-        }
+        var choices = new LearningChoices(form.Samples, form.Kl, new() { MaxNewTokens = form.Tokens });
+        await LearningBatch.Start(earlier, folder, prompts, choices, Check,
+            recipe => RunsEndpoint.Begin(recipe, folder, http, grains));
         if (catalog.IsLocalCluster)
             KnownRuns.Note(folder);
         return Results.Accepted($"/runs/{Uri.EscapeDataString(folder.Id)}", new { run = folder.Id });
+
+        void Check(Recipe recipe)
+        {
+            options.Roots?.Check(new RunRequest(RecipeFile.Render(recipe), folder.Path));
+            if (Path.Exists(folder.Path))
+                throw new UserError($"'{form.Learn}' is there already: give the new run another name");
+        }
     }
 
     private static async Task Answers(string run, string? form, HttpResponse response, RunCatalog catalog)

@@ -1,0 +1,70 @@
+using SelfJudge.Hosting.Recipes;
+using SelfJudge.Preferences.Recipes;
+using SelfJudge.Preferences.Templates;
+
+namespace SelfJudge.Hosting;
+
+/// <summary>What to align, and with what. Each property is an option of <c>selfjudge align</c>.</summary>
+public sealed record AlignOptions
+{
+    /// <summary>A Hugging Face folder or name. A run is continued, with its judge.</summary>
+    public required string Model { get; init; }
+
+    /// <summary>Files or folders of preference pairs.</summary>
+    public IReadOnlyList<string> Data { get; init; } = [];
+
+    /// <summary>A file of prompts for Self-Judge. The default is the prompts of the data.</summary>
+    public string? Prompts { get; init; }
+
+    /// <summary>The columns of data in an unknown layout.</summary>
+    public ColumnPaths? Columns { get; init; }
+
+    /// <summary>The run's folder. The default is a new folder under runs/.</summary>
+    public string? Output { get; init; }
+
+    /// <summary>How long the run may take. The default is an hour.</summary>
+    public TimeSpan? Time { get; init; }
+
+    /// <summary>Reward functions, written as for <c>--grader</c>.</summary>
+    public IReadOnlyList<string> Graders { get; init; } = [];
+
+    /// <summary>Graders whose verdicts are scarce, or "me" to label in a browser.</summary>
+    public IReadOnlyList<string> Teachers { get; init; } = [];
+
+    /// <summary>The most prompts that the teachers are asked about.</summary>
+    public int? Labels { get; init; }
+
+    /// <summary>How far the model may move, in nats per answer.</summary>
+    public double? Kl { get; init; }
+
+    public JudgeForm? JudgeForm { get; init; }
+
+    /// <summary>Whether a model that can think aloud does so. The default is its template's.</summary>
+    public bool? Thinking { get; init; }
+
+    /// <summary>Whether only the top quarter of the layers is adapted.</summary>
+    public bool TopLayers { get; init; }
+
+    /// <summary>A recipe file in place of the built-in one.</summary>
+    public string? Recipe { get; init; }
+
+    /// <summary>Recipe keys, such as <c>stages.Self-Judge.steps=20</c>. They are applied last.</summary>
+    public IReadOnlyList<string> Settings { get; init; } = [];
+
+    internal FeedbackChoice Feedback => new(Graders, Teachers, Labels, Kl);
+
+    /// <summary>All recipe keys that the user has chosen, directly or by an option.</summary>
+    internal IEnumerable<string> AllSettings()
+    {
+        if (Data.Count > 0 && Prompts is not null)
+            yield return $"data.prompts={RunRecipe.Quoted(Prompts)}";
+        if (JudgeForm is not null)
+            yield return $"judge.form={JudgeForm}".ToLowerInvariant();
+        if (Thinking is not null)
+            yield return $"model.thinking={Thinking}".ToLowerInvariant();
+        if (Columns is not null)
+            yield return $"data.columns={Columns.ToYaml()}";
+        foreach (var setting in Settings)
+            yield return setting;
+    }
+}

@@ -1,0 +1,135 @@
+using SelfJudge.Answering;
+using SelfJudge.Answering.Models;
+using SelfJudge.Hosting.Recipes;
+using SelfJudge.Hosting.Sessions;
+using SelfJudge.Preferences.Data;
+using SelfJudge.Preferences.Recipes;
+using SelfJudge.Preferences.Templates;
+using SelfJudge.Runs.Continuing;
+using SelfJudge.World;
+
+namespace SelfJudge.Hosting.Aligning;
+
+/// <summary>Chooses the recipe that a user's options ask for, and has it fitted to the machine and the time.</summary>
+internal sealed class Alignment(AlignOptions options, ClusterAddress? cluster, DeviceChoice device)
+{
+    // For answers of the finished model. Training samples are shorter, to save time.
+    private const int WholeAnswer = 512;
+
+    private readonly long _began = WallClock.Time.GetTimestamp();
+    private readonly string[] _settings = [.. options.AllSettings()];
+    private readonly FeedbackChoice _feedback = options.Feedback;
+
+    private RecipeOverrides Overrides => field ??= new(_settings);
+
+    private bool HasPairs => options.Data.Count > 0;
+
+    // Prompts that stand in for the data have a tenth held out too.
+    private List<string> Files =>
+        field ??= RunRecipe.FindData(HasPairs || options.Prompts is null ? options.Data : [options.Prompts]);
+
+    /// <exception cref="UserError">The options contradict each other, or the run does not fit.</exception>
+    public async Task<Recipe> Plan(CancellationToken cancellation)
+    {
+        var continued = FindContinued();
+        if (continued is not null && options.TopLayers)
+            throw new UserError("--top-layers: a continued run keeps its own layers, so leave this option out");
+        var (recipe, data, shipped) = continued is null ? New() : Continue(continued);
+        if (HasPairs && data.Pairs.Count == 0)
+            throw NoPairs();
+        recipe = options.TopLayers ? AdapterLayers.AboveProbe(recipe) : recipe;
+        try
+        {
+            return await Fit(recipe, data, shipped, cancellation);
+        }
+        catch (ArgumentException e)
+        {
+            throw new UserError(e.Message); // a template that this tokenizer or length has no room for
+        }
+    }
+
+    private async Task<Recipe> Fit(Recipe recipe, TrainingData data, string? shipped, CancellationToken cancellation)
+    {
+        var planner = new AlignPlanner(data, device, Overrides)
+        {
+            ChoosesStages = shipped == "align-probe",
+            ChoosesSizes = shipped is not null && recipe.Rules.SizesForCard,
+        };
+        recipe = shipped is null ? recipe : planner.WithRates(recipe);
+        recipe = options.Recipe is null ? planner.ForLabels(recipe) : recipe;
+        recipe = cluster is null ? await planner.WithinMemory(recipe, cancellation) : recipe;
+        if (options.Time is null && Untimed(recipe, data) is { } untimed)
+            return untimed;
+        if (cluster is not null)
+            Notes.Say("the time is planned by this machine's speed; on faster model hosts the run ends sooner");
+        var time = options.Time ?? TimeSpan.FromHours(1);
+        return await planner.WithinTime(recipe, time, () => WallClock.Time.GetElapsedTime(_began), cancellation);
+    }
+
+    // Null if the run needs a time to know its size.
+    private Recipe? Untimed(Recipe recipe, TrainingData data)
+    {
+        var isContinued = recipe.Continues is not null && options.Recipe is null;
+        if (isContinued && ContinuedRecipe.WithOnePass(recipe, data, Overrides) is { } once)
+            return once;
+        // A person should see the first pair at once, and takes a time of their own.
+        var asksPerson = recipe is { ProbeReader: not null, Stages: [.., { Teacher.IsPerson: true }] };
+        return asksPerson && !HasPairs ? recipe : null;
+    }
+
+    private ContinuedRecipe? FindContinued()
+    {
+        if (File.Exists(Path.Combine(options.Model, "config.json")) || RunNames.TryFind(options.Model) is not { } run
+            || new Continuation(run) is not { HasJudge: true } earlier)
+            return null;
+        var continued = new ContinuedRecipe(earlier, HasPairs, _feedback.HasTeacher, _feedback.HasGraders);
+        var obstacle = options.Recipe is null ? continued.FindObstacle(Overrides) : "--recipe names another recipe";
+        if (obstacle is null)
+            return continued;
+        if (earlier.Earlier.AdapterOf(earlier.Last) is not null)
+            throw new UserError($"{run.Name} cannot be continued, because {obstacle}. For a new run with a new judge, "
+                + $"merge it first: convert --model {options.Model} --merge --out DIR");
+        RunRecipe.Warn($"{run.Name} is not continued, because {obstacle}. A new run with a new judge starts from its "
+            + "weights");
+        return null;
+    }
+
+    private (Recipe, TrainingData, string? Shipped) Continue(ContinuedRecipe continued)
+    {
+        ContinuedRecipe.CheckCanWait(continued.Earlier.Run, cluster);
+        var feedback = _feedback.Settings(cluster, _settings, all => continued.Read(Files, all));
+        var read = continued.Read(Files, [.. feedback, .. _settings]);
+        continued.Announce(read);
+        var (recipe, data) = RunRecipe.Checked(read);
+        return (recipe, data ?? RecipeData.Load(recipe.Data, recipe.Seed), null);
+    }
+
+    private (Recipe, TrainingData, string? Shipped) New()
+    {
+        var isShipped = options.Recipe is null;
+        var hasLabels = HasPairs || _feedback.HasGraders || _feedback.HasTeacher;
+        var shipped = AlignRecipes.Choose(HasPairs, isGraded: _feedback.HasGraders && !_feedback.HasTeacher, _settings);
+        var given = new RecipeOverrides([.. shipped.Settings, .. _settings]);
+        var rules = isShipped ? given.Rules.GetValueOrDefault() : default;
+        var keepsProbe = rules.ContinuesRuns && shipped.Name == "probe" && !hasLabels && !given.Has("judge.probe.from");
+        var ofProbe = keepsProbe ? TaughtJudge.Settings(options.Model) : [];
+        if (Files.Count == 0 || !hasLabels && ofProbe.Length == 0 && options.JudgeForm != JudgeForm.Probe)
+            throw new UserError("Option '--data' is required, unless you give --prompts with --grader, --teacher or "
+                + "--judge-form probe.");
+        if (isShipped && shipped.DecidedBy is { } key)
+            Notes.Say($"note: {key} chooses the recipe {shipped.Name}, which has no probe");
+        string[] ofLength = rules.GivesWholeAnswers && !given.Has("sampling.max_new_tokens")
+            ? [$"answer_tokens={WholeAnswer}"] : [];
+        var settings = isShipped ? [.. shipped.Settings, "rollout.shards=0", .. ofProbe, .. ofLength, .. _settings]
+            : _settings;
+        var path = options.Recipe ?? ShippedRecipes.PathOf(shipped.Name);
+        var feedback =
+            _feedback.Settings(cluster, settings, all => RunRecipe.Read(path, options.Model, Files, [], all));
+        var (recipe, data) = RunRecipe.Load(path, options.Model, Files, [], [.. feedback, .. settings]);
+        return data is null || recipe.Model.Path is null ? throw NoPairs()
+            : (recipe, data, isShipped ? shipped.Name : null);
+    }
+
+    private static UserError NoPairs() =>
+        new("align needs a model and pairs of a chosen and a rejected answer: 'data inspect' shows what --data holds");
+}

@@ -1,0 +1,29 @@
+using SelfJudge.Preferences.Recipes;
+using SelfJudge.Preferences.Sampling;
+
+namespace SelfJudge.Hosting;
+
+/// <summary>
+/// A batch that teaches its model, as <c>submit --learn</c> takes it. What is unset is as in the run.
+/// </summary>
+public sealed record LearnOptions
+{
+    /// <summary>The file of prompts.</summary>
+    public required string Prompts { get; init; }
+
+    /// <summary>The new run's folder.</summary>
+    public required string Output { get; init; }
+
+    /// <summary>The columns of a file in an unknown layout.</summary>
+    public ColumnPaths? Columns { get; init; }
+
+    /// <summary>Completions per prompt.</summary>
+    public int? Samples { get; init; }
+
+    /// <summary>The distance from the first run's reference, in nats per answer.</summary>
+    public double? Kl { get; init; }
+
+    public SamplingOverrides Sampling { get; init; } = new();
+
+    public ulong? Seed { get; init; }
+}

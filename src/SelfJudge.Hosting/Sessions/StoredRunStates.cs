@@ -1,0 +1,94 @@
+using System.Text.Json;
+using SelfJudge.Abstractions;
+using SelfJudge.Answering;
+using SelfJudge.CommandLine;
+using SelfJudge.Grains.Runs;
+using SelfJudge.Modeling.Files;
+using SelfJudge.Runs.Folders;
+
+namespace SelfJudge.Hosting.Sessions;
+
+/// <summary>Removes what clusters store about runs that are deleted.</summary>
+internal static class StoredRunStates
+{
+    // Both have a file for each run's id. They are not in a run's folder, which may be a stranger's.
+    private static string Addresses => Path.Combine(KnownRuns.StateFolder, "run-clusters");
+    private static string Postponed => Path.Combine(LocalCluster.Folder, "deleted-runs");
+
+    /// <summary>Remembers the cluster that has got a run. The local one is always asked.</summary>
+    public static void Note(string run, ClusterAddress cluster)
+    {
+        try
+        {
+            if (!cluster.IsLocal)
+                AtomicFolder.WriteFile(NewFile(Addresses, run),
+                    JsonSerializer.Serialize(new Noted(cluster, cluster.Tls)));
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // A user without a home folder can name the cluster to 'runs delete'.
+        }
+    }
+
+    /// <param name="named">A cluster to ask besides the remembered ones.</param>
+    /// <exception cref="RunFolderException">A cluster is executing one of the runs.</exception>
+    public static async Task Remove(IReadOnlyList<RunFolder> runs, ClusterAddress? named)
+    {
+        var clusters = runs.Select(Remembered).Prepend(named).OfType<ClusterAddress>();
+        foreach (var cluster in clusters.DistinctBy(cluster => $"{cluster}").Where(cluster => !cluster.IsLocal))
+            await TryRemove(runs, cluster);
+        var isLocalDone = LocalCluster.State is { } local
+            ? await TryRemove(runs, ClusterAddress.Parse(local.Cluster) with { Tls = local.Tls })
+            : !Directory.Exists(LocalCluster.Folder);
+        foreach (var run in runs)
+            try
+            {
+                if (!isLocalDone)
+                    File.Create(NewFile(Postponed, run.Id)).Close();
+                File.Delete(AddressOf(run));
+            }
+            catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+            {
+                // A full disk is a reason to delete runs, and must not prevent it.
+            }
+    }
+
+    /// <summary>Tells the local cluster of the runs that were deleted while it was down.</summary>
+    public static async Task CatchUp(IGrainFactory grains)
+    {
+        foreach (var file in Directory.Exists(Postponed) ? Directory.GetFiles(Postponed) : [])
+        {
+            await grains.GetGrain<IRunRemovalGrain>(Path.GetFileName(file)).Forget();
+            File.Delete(file);
+        }
+    }
+
+    private static string AddressOf(RunFolder run) => Path.Combine(Addresses, run.Id);
+
+    private static ClusterAddress? Remembered(RunFolder run) =>
+        File.Exists(AddressOf(run)) && JsonSerializer.Deserialize<Noted>(File.ReadAllText(AddressOf(run))) is { } noted
+            ? noted.Cluster with { Tls = noted.Tls } : null;
+
+    private static string NewFile(string folder, string run) =>
+        Path.Combine(Directory.CreateDirectory(folder).FullName, run);
+
+    // A cluster that is long gone must not keep a run on the disk.
+    private static async Task<bool> TryRemove(IEnumerable<RunFolder> runs, ClusterAddress cluster)
+    {
+        try
+        {
+            await using var session = await Session.Connect(cluster);
+            foreach (var run in runs)
+                if (!await session.Grains.GetGrain<IRunRemovalGrain>(run.Id).Forget())
+                    throw new RunFolderException($"run {run.Name} is under way at {cluster}: cancel it first");
+            return true;
+        }
+        catch (Exception e) when (e is not RunFolderException && Failures.Explain(e) is { } reason)
+        {
+            Notes.Say($"note: the cluster at {cluster} may keep the recipe and status of a deleted run: {reason}");
+            return false;
+        }
+    }
+
+    private sealed record Noted(ClusterAddress Cluster, TlsFiles? Tls);
+}
