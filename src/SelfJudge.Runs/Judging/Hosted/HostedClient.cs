@@ -90,7 +90,7 @@ internal sealed class HostedClient : IDisposable
             new(attempt.Outcome.Result is { Failure: HostedFailure.Passing, IsRateLimit: false } reply
             && (_hasAnswered || attempt.AttemptNumber < (reply.Status == 0 ? RetriesInSilence : RetriesAtFirst))),
         DelayGenerator = attempt => new(Pause(attempt.AttemptNumber, attempt.Outcome.Result!.Wait)),
-        OnRetry = retry => Note(retry.RetryDelay > TimeSpan.FromSeconds(1) || retry.Duration > NotePeriod,
+        OnRetry = retry => Note(retry.RetryDelay > TimeSpan.FromSeconds(1.5) || retry.Duration > NotePeriod,
             $"the judge at {server} is asked again: {retry.Outcome.Result!.Text}"),
     };
 
