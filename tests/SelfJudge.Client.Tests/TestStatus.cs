@@ -30,6 +30,7 @@ internal static class TestStatus
         };
 
     /// <summary>A run that says one thing after the other of itself, the last again and again.</summary>
+    [GrainType("test-run")]
     public sealed class Run(params IReadOnlyList<RunStatus> said) : IRunGrain
     {
         private int _asked;

@@ -17,7 +17,7 @@ public sealed class SelfJudgeClientTests : IDisposable, IProgress<RunUpdate>
     {
         Model = TestData.Path("llama"),
         Prompts = _folder.In("p.txt"),
-        Graders = ["regex:e"],
+        Graders = ["regex:[a-m]$"],
         Kl = 2.5,
         Output = _folder.In("run"),
         Settings = ["stages.0.steps=20", "sampling.max_new_tokens=6", "model.dialogue_template=plain"],
@@ -33,10 +33,11 @@ public sealed class SelfJudgeClientTests : IDisposable, IProgress<RunUpdate>
     [Fact(Explicit = true)]
     public async Task A_program_gets_the_consoles_weights_and_a_batchs_answers_in_silence()
     {
-        string[] command = ["align", "--model", Graded.Model, "--prompts", Graded.Prompts!, "--grader", "regex:e",
-            "--kl", "2.5", "--out", _folder.In("typed"), .. Graded.Settings.SelectMany(key => new[] { "--set", key })];
-        using (new Printed())
-            Assert.Equal(0, await Commands.Root().Parse(command).InvokeAsync());
+        string[] command = ["align", "--model", Graded.Model, "--prompts", Graded.Prompts!, "--kl", "2.5",
+            "--grader", Graded.Graders[0], "--out", _folder.In("typed"),
+            .. Graded.Settings.SelectMany(key => new[] { "--set", key })];
+        using (var typed = new Printed())
+            Assert.True(await Commands.Root().Parse(command).InvokeAsync() == 0, typed.Errors);
 
         CultureInfo.CurrentCulture = new("") { NumberFormat = { NumberDecimalSeparator = "," } };
         using var printed = new Printed();
@@ -45,7 +46,14 @@ public sealed class SelfJudgeClientTests : IDisposable, IProgress<RunUpdate>
         await stopped.CancelAsync();
         await Assert.ThrowsAsync<OperationCanceledException>(() => stopped.WaitAsync());
         var run = await client.ResumeAsync(stopped.Folder, this);
-        var batch = await client.LearnAsync(run, new() { Prompts = Graded.Prompts!, Output = _folder.In("b") }, this);
+        // At the run's own temperature, all samples please the grader by now.
+        var hotter = new LearnOptions
+        {
+            Prompts = Graded.Prompts!,
+            Output = _folder.In("b"),
+            Sampling = new() { Temperature = 2 },
+        };
+        var batch = await client.LearnAsync(run, hotter, this);
         var answers = await batch.ReadAnswersAsync().ToListAsync();
 
         Assert.Equal((0, ""), (printed.Lines.Count, printed.Errors));
