@@ -5,7 +5,6 @@ using SelfJudge.Client.SharedOptions;
 using SelfJudge.Client.Train;
 using SelfJudge.CommandLine;
 using SelfJudge.Hosting;
-using SelfJudge.Preferences.Data;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Preferences.Templates;
 using SelfJudge.Runs.Reporting;
@@ -22,10 +21,28 @@ internal sealed class AlignCommand
     };
     private readonly Option<string[]> _data = new("--data")
     {
-        Description = "Preference data: files or folders. Without it, give --prompts with --teacher, --grader "
+        Description =
+            "Examples or preference pairs: files or folders. Without it, give --prompts with --teacher, --grader "
             + "or --judge-form probe.",
         AllowMultipleArgumentsPerToken = true,
     };
+    private readonly Option<string?> _fill = new("--fill")
+    {
+        Description =
+            "The column that the model is to write. Filled rows are examples, and it practises on the others.",
+    };
+
+    private readonly Option<string[]> _from = new("--from")
+    {
+        Description = "With --fill, the columns to write from, as in name,price. The default is all others but ids.",
+        AllowMultipleArgumentsPerToken = true,
+    };
+
+    private readonly Option<string?> _system = new("--system")
+    {
+        Description = "With examples, the system message. The default is the one that all of them have.",
+    };
+
     private readonly Option<string?> _prompts =
         new("--prompts") { Description = "A file of prompts for Self-Judge. The default is the prompts of the pairs." };
     private readonly Option<string> _time = new("--time")
@@ -61,11 +78,11 @@ internal sealed class AlignCommand
     public static Command Create()
     {
         var own = new AlignCommand();
-        var command = new Command("align", "Align your model in a given time: make a judge, train DPO as a control, run Self-Judge, "
-            + "and keep the better model.")
+        var command = new Command("align", "Teach your model from examples or preferences, run Self-Judge beside a "
+            + "control, and keep the better model.")
         {
             own._model, own._data, own._prompts, own._time, own._form.Option, own._columns, own._recipe, own._settings, own._print,
-            own._output, own._detach, own._topLayers,
+            own._output, own._detach, own._topLayers, own._fill, own._from, own._system,
         };
         own._feedback.AddTo(command);
         command.Add(ThinkingOption.Create());
@@ -108,6 +125,9 @@ internal sealed class AlignCommand
         {
             Model = parse.GetValue(_model)!,
             Data = parse.GetValue(_data) ?? [],
+            Fill = parse.GetValue(_fill),
+            From = parse.GetValue(_from) ?? [],
+            System = parse.GetValue(_system),
             Prompts = parse.GetValue(_prompts),
             Columns = parse.GetValue(_columns),
             Output = parse.GetValue(_output),

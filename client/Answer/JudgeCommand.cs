@@ -38,7 +38,7 @@ internal static class JudgeCommand
                 }
                 foreach (var (template, j) in resolved.JudgeTemplates.Zip(verdict.Judgments))
                 {
-                    Console.WriteLine(resolved.Probe is null ? $"template {template}" : "probe");
+                    Console.WriteLine(resolved.Weights()?.Form.Name() ?? $"template {template}");
                     if (j.GradeFirst is not null)
                     {
                         Console.WriteLine(string.Create(CultureInfo.InvariantCulture,

@@ -40,9 +40,11 @@ internal sealed class SubmissionView(Submission submission, string? file, string
             return RunExecutor.Cancelled;
         }
 
-        var answers = submission.Rows.Count(row => row.Error is null);
+        var answers = submission.Rows.Count(row => row.IsAsked);
+        var empty = submission.Rows.Count(row => row.Error is not null);
         Say($"{Counted(answers, "answer")} by tournament{(file is null ? "" : $" in {file}")}"
-            + (answers < _count ? $", and {Counted(_count - answers, "row")} without a prompt" : "")
+            + (answers + empty < _count ? $", {Counted(_count - answers - empty, "filled cell")} kept" : "")
+            + (empty > 0 ? $", and {Counted(empty, "row")} without a prompt" : "")
             + (_tally.Prompts > 0 && _tally.Prompts < answers ? $"; the figures are of the last {_tally.Prompts}" : ""));
         foreach (var line in _tally.Prompts > 0 ? _tally.Lines() : [])
             Say(line);

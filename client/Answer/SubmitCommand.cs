@@ -25,7 +25,8 @@ internal sealed class SubmitCommand
 
     private readonly Option<ColumnPaths?> _columns = CommonOptions.Columns();
     private readonly Option<bool> _short = CommonOptions.Short();
-    private readonly Option<int> _samples = CommonOptions.Samples("Completions per prompt. With --learn, as in the run.", 16);
+    private readonly Option<int> _samples = CommonOptions.Samples("Completions per prompt. With --learn or a model "
+        + "taught by examples, as in its run.", 16);
     private readonly Option<string?> _model =
         new("--model") { Description = "A run, a model folder or an adapter folder. The default is the newest completed run." };
     private readonly Option<string?> _output = new("--out")
@@ -92,12 +93,15 @@ internal sealed class SubmitCommand
         var form = AnswerFile.FormOf(file, parse.GetValue(_short));
         using var prompts = await PromptFile.Open(parse.GetValue(_prompts)!, parse.GetValue(_columns), cancellation);
         var resolved = new Lazy<SubmittedModel>(() => ModelOf(parse, graders));
+        // A model that is at hand may know the columns. Any other is fetched only for a file that can be read.
+        if (File.Exists(prompts.Location) && NamedModel.IsLocal(parse.GetValue(_model)))
+            prompts.Taught = resolved.Value.Card?.Task;
         prompts.Check(() => resolved.Value);
         var model = resolved.Value;
         var rows = prompts.Read(model).ToList();
         GraderSet.CheckRows(graders, BatchPrompt.Asked(rows));
-        var submission = new Submission(rows.ConvertAll(row => row.ToTurns()), model, model.Sampling, parse.GetValue(_samples),
-            parse.GetValue(_sampling.Seed), model.Prior, file ?? output)
+        var submission = new Submission(rows.ConvertAll(row => row.ToTurns()), model, model.Sampling,
+            SamplesOf(parse, model), parse.GetValue(_sampling.Seed), model.Prior, file ?? output)
         {
             Rows = rows,
             Answers = await AnswerFile.Of(file, form, rows.ToAsyncEnumerable(), SeparatorOption.Of(parse)),
@@ -115,10 +119,12 @@ internal sealed class SubmitCommand
         var graders = _graders.ResolveForRequests(parse, cluster);
         var model = ModelOf(parse, graders);
         using var prompts = await PromptFile.Open(parse.GetValue(_prompts)!, parse.GetValue(_columns), cancellation);
+        prompts.Taught = model.Card?.Task;
         var count = prompts.Check(() => model);
         GraderSet.CheckRows(graders, BatchPrompt.Asked(prompts.Read(model)));
         var name = NamedModel.ShortName(parse.GetValue(_model) ?? NamedModel.NewestRun());
-        var plan = BatchPlan.Of(new BatchModel(name, model, parse.GetValue(_samples))) with { Seed = parse.GetValue(_sampling.Seed) };
+        var answering = new BatchModel(name, model, SamplesOf(parse, model));
+        var plan = BatchPlan.Of(answering) with { Seed = parse.GetValue(_sampling.Seed) };
         await using var session = await Session.Connect(cluster);
         var id = await session.Grains.StartBatch(prompts, count, plan, "", DateTimeOffset.UtcNow, cancellation);
         // The id alone is the output, for scripts.
@@ -160,6 +166,10 @@ internal sealed class SubmitCommand
         T? Given<T>(Option<T> option)
             where T : struct => parse.GetResult(option) is { Implicit: false } ? parse.GetValue(option) : null;
     }
+
+    private int SamplesOf(ParseResult parse, SubmittedModel model) =>
+        parse.GetResult(_samples) is { Implicit: true } && model is { Card: { } card, Graders: null } ? card.Samples
+            : parse.GetValue(_samples);
 
     private SubmittedModel ModelOf(ParseResult parse, IReadOnlyList<GraderRecipe> graders)
     {

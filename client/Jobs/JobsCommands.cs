@@ -59,6 +59,9 @@ internal static class JobsCommands
             var named = parse.GetValue(batch)!;
             var path = OutputFile.CheckUnlessPrinted(parse.GetValue(output)!);
             var separator = SeparatorOption.Of(parse);
+            if (FilledResults.Find(named) is { } run)
+                return await FilledResults.Fetch(run, path, AnswerFile.FormOf(path, parse.GetValue(isShort)), separator,
+                    parse.GetValue(wait), cancellation);
             if (await LearnedResults.Find(named, () => cluster.OrLocalIfUp(parse)) is { } learning)
                 return await new LearnedResults(learning).Fetch(path, AnswerFile.FormOf(path, parse.GetValue(isShort)),
                     separator, parse.GetValue(wait), cancellation);

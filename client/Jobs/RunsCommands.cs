@@ -8,7 +8,6 @@ using SelfJudge.Client.Train;
 using SelfJudge.CommandLine;
 using SelfJudge.Hosting.Sessions;
 using SelfJudge.Preferences.Evaluation;
-using SelfJudge.Preferences.Recipes;
 using SelfJudge.Runs.Folders;
 using Spectre.Console;
 

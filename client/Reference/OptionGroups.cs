@@ -11,7 +11,7 @@ internal static class OptionGroups
     public static IReadOnlyDictionary<string, string> Main { get; } = new Dictionary<string, string>
     {
         ["demo"] = "--quick --open --keep --out",
-        ["align"] = "--model --data --prompts --teacher --labels --time --out",
+        ["align"] = "--model --data --fill --prompts --teacher --labels --time --out",
         ["data inspect"] = "--data --model --columns",
         ["plan"] = "--recipe --model --data --device --memory",
         ["jsft"] = "--model --data --lora --epochs --out",
@@ -37,6 +37,7 @@ internal static class OptionGroups
     [
         ("demo", "Training", "--seed --seeds --all --judge-form"),
         ("demo", "With a chat model", "--model --align --questions --validation --set"),
+        ("align", "With examples", "--from --system"),
         ("data inspect", "Trying a grader", "--grader --rows --samples --max-new-tokens"),
         ("serve", "Serving",
             "--name --host --port --api-key-env --allow-origin --keep --max-requests --request-timeout"),

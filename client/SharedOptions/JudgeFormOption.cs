@@ -11,7 +11,8 @@ internal sealed class JudgeFormOption(bool hasProbe = false)
     public Option<string?> Option { get; } = Options.Choice("--judge-form",
         "How the model judges: pairwise compares two answers, as in the paper; pointwise grades each by itself"
         + $"{(hasProbe ? "; probe scores each from its hidden states" : "")}. It replaces the recipe's judge.form.",
-        [.. Options.NamesOf<JudgeForm>().Where(form => hasProbe || form != "probe")], null);
+        [.. Enum.GetValues<JudgeForm>().Where(form => form.HasTemplate() || hasProbe && form == JudgeForm.Probe)
+            .Select(JudgeForms.Name)], null);
 
     /// <summary>The recipe setting that it stands for, if it is given.</summary>
     public string[] Settings(ParseResult parse) => parse.GetValue(Option) is { } form ? [$"judge.form={form}"] : [];

@@ -65,6 +65,8 @@ internal static class ResultView
             Say($"triplets: {t.Made} made, {t.Trained} trained, {t.IdenticalSkipped} identical skipped, "
                 + $"{(t.InconsistentSkipped > 0 ? $"{t.InconsistentSkipped} inconsistent skipped, " : "")}{t.StaleRefused} stale refused, "
                 + $"{t.DuplicatesDropped} duplicates dropped");
+        foreach (var line in result.Task is { } task ? TaskEnding.Table(task) : [])
+            Say(line);
         // Last, where people look.
         var headline = Headline.Of(result);
         if (headline.Outcome is { } outcome)

@@ -20,6 +20,8 @@ internal static class RunEnding
         var relative = Path.GetRelativePath(".", folder.Path);
         var run = relative[0] is '.' or '-' ? folder.Path : relative;
         var recipe = RecipeFile.ParseOfRun(result.Recipe, "recipe");
+        if (result.Task is not null)
+            return TaskEnding.Of(result, recipe, run);
         var canChat = recipe.Stages[^1].Spec.Name != "rm";
         string?[] lines =
         [

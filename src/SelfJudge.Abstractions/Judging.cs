@@ -1,5 +1,4 @@
 using SelfJudge.Preferences.Judging;
-using SelfJudge.Preferences.Probes;
 using SelfJudge.Preferences.Sampling;
 using SelfJudge.Preferences.Settings;
 using SelfJudge.Preferences.Templates;
@@ -96,7 +95,7 @@ public sealed record TournamentRequest
 
     /// <summary>As <see cref="Scoring.Weights"/>.</summary>
     [Id(16)]
-    internal Probe? Weights { get; init; }
+    internal IJudgeWeights? Weights { get; init; }
 }
 
 /// <summary>How the completions' likelihood counts in their matches (<see cref="MatchPrior"/>).</summary>

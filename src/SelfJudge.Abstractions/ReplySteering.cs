@@ -1,8 +1,9 @@
 using SelfJudge.Preferences.Settings;
+using SelfJudge.Preferences.Tasks;
 
 namespace SelfJudge.Abstractions;
 
-/// <summary>Changes the logits from which a reply is drawn, as vLLM does. Training never uses this.</summary>
+/// <summary>Changes the logits from which a reply is drawn, as vLLM does.</summary>
 [GenerateSerializer, Immutable, Alias("sj.ReplySteering")]
 public sealed record ReplySteering
 {
@@ -46,8 +47,17 @@ public sealed record ReplySteering
     [Id(10)]
     internal bool DemandsCall { get; init; }
 
+    /// <summary>The only texts that the reply may be.</summary>
+    [Id(11)]
+    internal string[]? Choices { get; init; }
+
+    /// <summary>Holds replies to a task's labels or to JSON, unless they have a format already.</summary>
+    internal static ReplySteering? For(TaskCard? task, ReplySteering? asked = null) =>
+        task is null or { Labels: null, Schema: null } || asked is { IsBound: true } or { Calls: not null } ? asked
+            : (asked ?? new()) with { Choices = task.Labels, JsonSchema = task.Schema, IgnoreEos = false };
+
     /// <summary>Whether a grammar holds from the first token, which leaves no room for thoughts.</summary>
-    internal bool IsBound => DemandsCall || JsonSchema is not null;
+    internal bool IsBound => DemandsCall || JsonSchema is not null || Choices is not null;
 
     /// <summary>Validates the settings and returns them; null if they change nothing, so that faster default sampling is used.</summary>
     /// <exception cref="ArgumentException">A value is out of range.</exception>

@@ -1,3 +1,6 @@
+using System.Text.Json;
+using SelfJudge.Preferences.Faithfulness;
+using SelfJudge.Preferences.Judging;
 using SelfJudge.Preferences.Probes;
 
 namespace SelfJudge.Abstractions;
@@ -11,7 +14,7 @@ internal sealed record Scoring([property: Id(0)] Scorer Scorer)
 {
     /// <summary>What grades them on top of the judge's model; null if the model judges by itself.</summary>
     [Id(1)]
-    public Probe? Weights { get; init; }
+    public IJudgeWeights? Weights { get; init; }
 
     /// <summary>A probe on the reference that only measures relevance, beside a judge of another kind.</summary>
     [Id(2)]
@@ -40,6 +43,13 @@ internal sealed record Scoring([property: Id(0)] Scorer Scorer)
     [Id(8)]
     public int? LearnedTokens { get; init; }
 
+    /// <summary>What holds a task's samples to its format; null if they are free.</summary>
+    [Id(9)]
+    public ReplySteering? Steering { get; init; }
+
+    /// <summary>What a probe's labels have made of its rules; null under another judge.</summary>
+    public ProbeRules? Rules => (Weights as Probe)?.Rules;
+
     /// <summary>A sample with only the tokens that are learned. Its text stays whole, as the judge read it.</summary>
     public Completion Learned(Completion sample) => LearnedTokens is { } most && sample.Ids.Length > most
         ? sample with { Ids = sample.Ids[..most], LogProbs = sample.LogProbs[..most] } : sample;
@@ -49,6 +59,18 @@ internal sealed record Scoring([property: Id(0)] Scorer Scorer)
 [GenerateSerializer, Immutable, Alias("sj.ScoredCompletion")]
 internal sealed record ScoredCompletion([property: Id(0)] int[] PromptIds, [property: Id(1)] Completion Completion,
     [property: Id(2)] double Grade, [property: Id(3)] double Score);
+
+[GenerateSerializer, Immutable, Alias("sj.FaithfulnessScore")]
+internal record struct FaithfulnessSurrogate([property: Id(0)] string Json);
+
+[RegisterConverter]
+internal sealed class FaithfulnessConverter : IConverter<FaithfulnessScore, FaithfulnessSurrogate>
+{
+    public FaithfulnessScore ConvertFromSurrogate(in FaithfulnessSurrogate surrogate) =>
+        JsonSerializer.Deserialize<FaithfulnessScore>(surrogate.Json)!;
+
+    public FaithfulnessSurrogate ConvertToSurrogate(in FaithfulnessScore value) => new(JsonSerializer.Serialize(value));
+}
 
 [GenerateSerializer, Immutable, Alias("sj.Probe")]
 internal record struct ProbeSurrogate([property: Id(0)] string Json);

@@ -55,17 +55,23 @@ public sealed class CohortConverter : IConverter<Cohort, CohortSurrogate>
 /// <summary>The serialized form of sampling options.</summary>
 [GenerateSerializer, Immutable, Alias("sj.SamplingOptions")]
 public record struct SamplingOptionsSurrogate(
-    [property: Id(0)] double Temperature, [property: Id(1)] double TopP, [property: Id(2)] int TopK, [property: Id(3)] int MaxNewTokens);
+    [property: Id(0)] double Temperature, [property: Id(1)] double TopP, [property: Id(2)] int TopK,
+        [property: Id(3)] int MaxNewTokens)
+{
+    [Id(4)]
+    public bool GreedyFirst { get; set; }
+}
 
 /// <summary>Converts <see cref="SamplingOptions"/> to the serialized form and back.</summary>
 [RegisterConverter]
 public sealed class SamplingOptionsConverter : IConverter<SamplingOptions, SamplingOptionsSurrogate>
 {
     public SamplingOptions ConvertFromSurrogate(in SamplingOptionsSurrogate surrogate) =>
-        new(surrogate.Temperature, surrogate.TopP, surrogate.TopK, surrogate.MaxNewTokens);
+        new(surrogate.Temperature, surrogate.TopP, surrogate.TopK, surrogate.MaxNewTokens)
+        { GreedyFirst = surrogate.GreedyFirst };
 
     public SamplingOptionsSurrogate ConvertToSurrogate(in SamplingOptions value) =>
-        new(value.Temperature, value.TopP, value.TopK, value.MaxNewTokens);
+        new(value.Temperature, value.TopP, value.TopK, value.MaxNewTokens) { GreedyFirst = value.GreedyFirst };
 }
 
 /// <summary>The serialized form of the probabilities of both judge tokens, each in [0, 1].</summary>
@@ -91,6 +97,12 @@ public record struct TemplateJudgmentSurrogate([property: Id(0)] string? Princip
 
     [Id(4)]
     public double? GradeSecond { get; set; }
+
+    [Id(5)]
+    public string? RemarkFirst { get; set; }
+
+    [Id(6)]
+    public string? RemarkSecond { get; set; }
 }
 
 /// <summary>Converts a <see cref="TemplateJudgment"/> to its serialized form and back.</summary>
@@ -99,10 +111,21 @@ public sealed class TemplateJudgmentConverter : IConverter<TemplateJudgment, Tem
 {
     public TemplateJudgment ConvertFromSurrogate(in TemplateJudgmentSurrogate surrogate) =>
         new(surrogate.Principle, surrogate.Forward, surrogate.Swapped)
-        { GradeFirst = surrogate.GradeFirst, GradeSecond = surrogate.GradeSecond };
+        {
+            GradeFirst = surrogate.GradeFirst,
+            GradeSecond = surrogate.GradeSecond,
+            RemarkFirst = surrogate.RemarkFirst,
+            RemarkSecond = surrogate.RemarkSecond,
+        };
 
     public TemplateJudgmentSurrogate ConvertToSurrogate(in TemplateJudgment value) =>
-        new(value.Principle, value.Forward, value.Swapped) { GradeFirst = value.GradeFirst, GradeSecond = value.GradeSecond };
+        new(value.Principle, value.Forward, value.Swapped)
+        {
+            GradeFirst = value.GradeFirst,
+            GradeSecond = value.GradeSecond,
+            RemarkFirst = value.RemarkFirst,
+            RemarkSecond = value.RemarkSecond,
+        };
 }
 
 /// <summary>The serialized form of a verdict. It includes the outcome, because an oracle's verdict has no judgments.</summary>

@@ -94,6 +94,10 @@ public static class Options
     {
         foreach (var option in command.Options.Where(o => o is not FreeText && IsText(o.ValueType)))
             option.Validators.Add(result => Refuse(result, ProblemOfText));
+        // An option with several values would swallow a mistyped option behind it.
+        foreach (var option in command.Options.Where(o => o.AllowMultipleArgumentsPerToken))
+            option.Validators.Add(result => Refuse(result, text => text is ['-', '-', _, ..] && !Path.Exists(text)
+                ? $"{command.Name} has no such option; '{command.Name} --help' lists them" : null));
         foreach (var argument in command.Arguments.Where(a => IsText(a.ValueType)))
             argument.Validators.Add(result => Refuse(result, ProblemOfText));
         foreach (var inner in command.Subcommands)

@@ -1,5 +1,4 @@
 using SelfJudge.Answering;
-using SelfJudge.Client.Sessions;
 using SelfJudge.Hosting.Sessions;
 using SelfJudge.Runs.Folders;
 using SelfJudge.Tests.Shared;

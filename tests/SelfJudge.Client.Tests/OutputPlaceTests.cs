@@ -1,5 +1,4 @@
 using SelfJudge.Answering;
-using SelfJudge.Client.Outputs;
 using SelfJudge.Hosting.Sessions;
 using SelfJudge.Tests.Shared;
 

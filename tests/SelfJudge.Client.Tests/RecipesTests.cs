@@ -1,5 +1,4 @@
 using SelfJudge.Answering;
-using SelfJudge.Client.Recipes;
 using SelfJudge.Hosting.Recipes;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Reproduction;

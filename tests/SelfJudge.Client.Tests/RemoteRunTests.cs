@@ -1,8 +1,6 @@
 using SelfJudge.Abstractions;
 using SelfJudge.Answering;
 using SelfJudge.Client.Jobs;
-using SelfJudge.Client.Recipes;
-using SelfJudge.Client.Sessions;
 using SelfJudge.Hosting.Recipes;
 using SelfJudge.Hosting.Sessions;
 using SelfJudge.Runs.Folders;

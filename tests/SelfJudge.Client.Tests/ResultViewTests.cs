@@ -1,5 +1,4 @@
 using SelfJudge.Client.Evaluate;
-using SelfJudge.Client.Recipes;
 using SelfJudge.Client.Train;
 using SelfJudge.Evaluation.Comparisons;
 using SelfJudge.Hosting.Recipes;

@@ -1,4 +1,3 @@
-using SelfJudge.Client.Sessions;
 using SelfJudge.Hosting.Sessions;
 using SelfJudge.Runs.Folders;
 using SelfJudge.Tests.Shared;

@@ -1,6 +1,5 @@
 using SelfJudge.Answering;
 using SelfJudge.Answering.Models;
-using SelfJudge.Client.Recipes;
 using SelfJudge.Hosting.Recipes;
 using SelfJudge.Modeling.Hosting;
 using SelfJudge.Preferences.Recipes;

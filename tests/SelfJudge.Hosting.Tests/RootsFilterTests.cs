@@ -27,6 +27,7 @@ public sealed class RootsFilterTests
             "RunRequest.Folder", "RunRequest.Recipe",
             "TemplateFiles.Hashes",
             "TemplateJudgment.Principle", // a word in a verdict, and no file
+            "TemplateJudgment.RemarkFirst", "TemplateJudgment.RemarkSecond", // the faults that a judge found
             "TournamentRequest.Templates", // so does this
         ], found);
 

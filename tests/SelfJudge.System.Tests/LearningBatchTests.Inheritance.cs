@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
 using SelfJudge.Tests.Shared;
 
 namespace SelfJudge.SystemTests;
@@ -42,16 +43,16 @@ public sealed partial class LearningBatchTests
     [Fact(Explicit = true)]
     public async Task A_short_batch_that_drifts_leaves_the_model_that_it_got()
     {
-        await Succeed(SmallRun.Train("day0", SmallRun.Set("stages.Self-Judge.stop_on_drift=true",
-            "stages.Self-Judge.steps=1", "stages.Self-Judge.learning_rate=0.03")));
-        _folder.Write("p.txt", Enumerable.Repeat("what is hot ?", 16));
-        var day = 1;
-        while (!(await Succeed("submit", "p.txt", "--model", $"day{day - 1}", "--learn", $"day{day}"))
-            .Contains("samples drift", StringComparison.Ordinal))
-            Assert.True(day++ < 12, "no day raised an alarm");
-        var kept = (int)SmallRun.Result(_folder[$"day{day}"])["stages"]![0]!["model_step"]!;
-        Assert.Equal(0, kept);
-        Assert.Equal(Hashes($"day{day - 1}")[Weights], Hashes($"day{day}")[Weights]);
+        await Succeed(SmallRun.Train("run", "--set", "stages.Self-Judge.stop_on_drift=true"));
+        // Below this baseline, any samples have lost their variety.
+        _folder.Write("run/metrics.jsonl", File.ReadAllLines(_folder["run/metrics.jsonl"])
+            .Select(row => Regex.Replace(row, "(?<=distinct_ratio\":)[0-9.]+", "9")));
+        _folder.Write("p.txt", Enumerable.Repeat("what is hot ?", 24));
+
+        var said = await Succeed("submit", "p.txt", "--model", "run", "--learn", "next");
+
+        Assert.Contains("the model of step 0 answers the rest. Check the answers of rows 9 to 24", said);
+        Assert.Equal(Hashes("run")[Weights], Hashes("next")[Weights]);
     }
 
     [Fact(Explicit = true)]

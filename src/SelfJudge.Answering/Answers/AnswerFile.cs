@@ -15,7 +15,7 @@ internal enum AnswerForm { Full, Short, Csv, Packed }
 /// <param name="columns">The columns of all rows of the input.</param>
 internal sealed partial class AnswerFile(string? path, AnswerForm form, IReadOnlyList<string> columns)
 {
-    private readonly string _answer = Free("answer", columns), _job = Free("job", columns);
+    private readonly string _job = Free("job", columns);
     private readonly string _error = Free("error", columns);
     private PackedAnswers? _packed;
 
@@ -32,7 +32,14 @@ internal sealed partial class AnswerFile(string? path, AnswerForm form, IReadOnl
 
     private bool HasErrors { get; init; }
 
-    private string[] Names => HasErrors ? [.. columns, _answer, _error, _job] : [.. columns, _answer, _job];
+    private string AnswerColumn => field ??= Shape.Fill ?? Free("answer", columns);
+
+    // A column to fill keeps its place among the input's.
+    private string[] Leading => field ??= [.. columns.TakeWhile(column => column != AnswerColumn)];
+
+    private IEnumerable<string> Trailing => columns.Skip(Leading.Length + 1);
+
+    private string[] Names => [.. Leading, AnswerColumn, .. Trailing, .. HasErrors ? [_error] : (string[])[], _job];
 
     /// <summary>The form that a file has already, or else the one that its name and the user ask for.</summary>
     /// <exception cref="UserError">The name promises a format that is not written.</exception>
@@ -62,7 +69,7 @@ internal sealed partial class AnswerFile(string? path, AnswerForm form, IReadOnl
             return OfCsv(path, input, keepsSeparator);
         var file = Of(path, form, input, form == AnswerForm.Short ? ColumnsOfLines(path, input) : input.Columns, ',');
         if (form == AnswerForm.Packed)
-            file._packed = new PackedAnswers(path!, file.Names, input, file.LineOf);
+            file._packed = new PackedAnswers(path!, file.Names, file.Leading.Length, input, file.LineOf);
         return file;
     }
 
@@ -72,7 +79,7 @@ internal sealed partial class AnswerFile(string? path, AnswerForm form, IReadOnl
     /// <summary>Whether a line in a short form is this job's answer to this prompt.</summary>
     public bool IsAnswer(string line, BatchPrompt prompt, string job) =>
         Comparable(line).StartsWith(Comparable(Before(prompt)), StringComparison.Ordinal)
-        && line.TrimEnd('\r').EndsWith(After(prompt, job), StringComparison.Ordinal);
+        && Comparable(line).EndsWith(Comparable(After(prompt, job)), StringComparison.Ordinal);
 
     /// <summary>A line without what may differ in a file of the same answers.</summary>
     public string Comparable(string line) => form switch
@@ -89,11 +96,8 @@ internal sealed partial class AnswerFile(string? path, AnswerForm form, IReadOnl
     {
         if (form == AnswerForm.Full)
             return PromptResult.Beginning;
-        var row = InputTable.RowOf(prompt);
-        var cells = row.EnumerateObject().IntersectBy(columns, cell => cell.Name);
-        return form == AnswerForm.Csv
-            ? string.Concat(columns.Select(column => CsvCells.Of(row.Value(column), Shape.Separator) + Shape.Separator))
-            : $"{{{string.Concat(cells.Select(c => $"{Json(c.Name)}:{Json(c.Value)},"))}{Json(_answer)}:";
+        var cells = string.Concat(Cells(prompt, Leading).Select(cell => cell + Shape.Separator));
+        return form == AnswerForm.Csv ? cells : $"{{{cells}{Json(AnswerColumn)}:";
     }
 
     /// <summary>The answers' lines that the file has. A last one that a crash has cut short is removed.</summary>
@@ -176,10 +180,28 @@ internal sealed partial class AnswerFile(string? path, AnswerForm form, IReadOnl
 
     private string Cell(string text) => CsvCells.Of(text, Shape.Separator);
 
-    private string LineOf(BatchPrompt prompt, string answer, string job) =>
-        Before(prompt) + (form == AnswerForm.Csv ? Cell(answer) : Json(answer)) + After(prompt, job);
+    private IEnumerable<string> Cells(BatchPrompt prompt, IEnumerable<string> names)
+    {
+        var row = InputTable.RowOf(prompt);
+        return form == AnswerForm.Csv ? names.Select(column => CsvCells.Of(row.Value(column), Shape.Separator))
+            : row.EnumerateObject().IntersectBy(names, cell => cell.Name)
+            .Select(c => $"{Json(c.Name)}:{Json(c.Value)}");
+    }
 
-    private string After(BatchPrompt prompt, string job) => form == AnswerForm.Csv
-        ? (HasErrors ? Shape.Separator + Cell(prompt.Error ?? "") : "") + Shape.Separator + Cell(job)
-        : (HasErrors ? $",{Json(_error)}:{Json(prompt.Error)}" : "") + $",{Json(_job)}:{Json(job)}}}";
+    private string LineOf(BatchPrompt prompt, string answer, string job)
+    {
+        var value = (prompt.Given is null ? null : InputTable.RowOf(prompt).Value(AnswerColumn))
+            ?? JsonSerializer.SerializeToElement(Shape.Fill is null ? answer : answer.Trim());
+        var cell = form == AnswerForm.Csv ? CsvCells.Of(value, Shape.Separator) : Json(value);
+        return Before(prompt) + cell + After(prompt, job);
+    }
+
+    private string After(BatchPrompt prompt, string job)
+    {
+        var cells = Cells(prompt, Trailing).Concat(HasErrors ? [Own(_error, prompt.Error)] : []).Append(Own(_job, job));
+        return string.Concat(cells.Select(cell => Shape.Separator + cell)) + (form == AnswerForm.Csv ? "" : "}");
+
+        string Own(string name, string? text) =>
+            form == AnswerForm.Csv ? Cell(text ?? "") : $"{Json(name)}:{Json(text)}";
+    }
 }

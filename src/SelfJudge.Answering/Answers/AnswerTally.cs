@@ -54,7 +54,7 @@ internal sealed class AnswerTally
 
     public void Add(PromptResult result)
     {
-        if (result.Error is not null)
+        if (result.Completions.Count == 0)
             return;
         Prompts++;
         Unfinished += result.Response == "" ? 1 : 0;

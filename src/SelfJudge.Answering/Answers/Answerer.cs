@@ -22,7 +22,7 @@ internal sealed class Answerer(SubmittedModel model, SamplingOptions sampling, i
         sampling = Hashed(sampling),
         samples,
         seed,
-    }) + Hashed(prior, model) + model.GradersText + Newer(model));
+    }) + Hashed(prior, model) + model.GradersText + Newer(model) + (sampling.GreedyFirst ? "greedy first" : ""));
 
     /// <summary>The same, with the job's hash as version 0.4.0 made it.</summary>
     public Answerer Earlier => field ??= new(model with { HasEarlierJob = true }, sampling, samples, seed, prior);

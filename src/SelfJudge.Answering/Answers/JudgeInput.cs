@@ -13,8 +13,9 @@ internal static class JudgeInput
     {
         var turns = new BatchPrompt(result.Prompt, null).ToTurns();
         (int A, int B)[] orders = [(match.First, match.Second), (match.Second, match.First)];
-        if (model.Graders is not null || model.Probe is not null)
-            return orders.Select(order => ($"The {(model.Probe is null ? "grader" : "probe")} read sample {order.A} by itself",
+        var reader = model.Probe is not null ? "probe" : model.Graders is null ? "judge" : "grader";
+        if (model.Graders is not null || model.Weights() is not null)
+            return orders.Select(order => ($"The {reader} read sample {order.A} by itself",
                 string.Join("\n\n", turns.Select(turn => turn.Content).Append(TextOf(order.A)))));
         var encoder = model.Encoder()!;
         return from template in model.JudgeTemplates.Select(JudgeTemplate.ByName)

@@ -4,7 +4,6 @@ using System.Text.Json.Nodes;
 using SelfJudge.Answering.Graders;
 using SelfJudge.Answering.Models;
 using SelfJudge.Modeling.Checkpoints;
-using SelfJudge.Modeling.Files;
 using SelfJudge.Preferences.Methods;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Preferences.Sampling;
@@ -59,13 +58,16 @@ internal sealed class LearningBatch(RunFolder folder, Recipe recipe)
         PromptFile prompts, LearningChoices choices)
     {
         if (!earlier.HasJudge)
-            throw NoJudge(earlier.Run.Name);
+            throw earlier.Earlier.Task is null ? NoJudge(earlier.Run.Name)
+                : new UserError($"{earlier.Run.Name} cannot judge answers of this kind: leave out --learn, or align "
+                    + "the original model again with a --grader");
         var next = earlier.Next(needsWinner: true);
         var sampling = earlier.Earlier.Answering.With(choices.Sampling);
         var stage = StageOf(next, choices, earlier.Run.Name);
         // Only its template and length are used, so the earlier run need not have its weights yet.
         var model = new SubmittedModel(folder.Name, RunModels.Chain("", next, folder, null), [], sampling)
             .GradedBy(next.Judge.Graders);
+        prompts.Taught = next.Task;
         prompts.Check(() => model);
         var rows = prompts.Read(model);
         GraderSet.CheckRows(next.Judge.Graders.IntersectBy(next.TrainingGraders(), g => g.Name), BatchPrompt.Asked(rows));
@@ -112,7 +114,7 @@ internal sealed class LearningBatch(RunFolder folder, Recipe recipe)
         foreach (var (index, prompt) in Prompts().Index())
         {
             yield return (index, prompt, 1 + asked / OfStep, asked % OfStep);
-            asked += prompt.Error is null ? 1 : 0;
+            asked += prompt.IsAsked ? 1 : 0;
         }
     }
 
@@ -124,7 +126,7 @@ internal sealed class LearningBatch(RunFolder folder, Recipe recipe)
         var left = Answered;
         using var played = TournamentLog.Read(folder).GetEnumerator();
         foreach (var (index, prompt, step, place) in Places())
-            if (prompt.Error is not null)
+            if (!prompt.IsAsked)
                 yield return (prompt, PromptResult.Unanswered(job, index, prompt));
             else if (left-- == 0)
                 yield break;
@@ -172,12 +174,7 @@ internal sealed class LearningBatch(RunFolder folder, Recipe recipe)
     {
         var bracket = row.Bracket!;
         var winner = row.Samples[bracket.Champion];
-        var samples = row.Samples.Select(s => new CompletionResult(s.Text, s.Seed, s.Finish, s.Tokens, s.LogProb)
-        {
-            Score = s.Score,
-            Thoughts = s.Thoughts,
-            Response = s.Response,
-        });
+        var samples = row.Samples.Select(CompletionResult.Of);
         return new(index, job, prompt.Turns, winner.Text, bracket.Champion, [.. samples], bracket.Seeding,
             [.. bracket.Matches.Select(MatchResult.Of)])
         {

@@ -17,10 +17,12 @@ internal sealed class PackedAnswers
     private readonly InputTable _input;
     private readonly List<string> _packed = [];
 
-    /// <param name="names">The input's columns, then the answer, and last the job.</param>
+    /// <param name="names">The input's columns and ours. The job is the last.</param>
+    /// <param name="answer">The place of the answer among them.</param>
     /// <param name="lineOf">The journal's line for a prompt, its answer and its job.</param>
     /// <exception cref="UserError">The rows do not fit, or the file has something else than their answers.</exception>
-    public PackedAnswers(string path, string[] names, InputTable input, Func<BatchPrompt, string, string, string> lineOf)
+    public PackedAnswers(string path, string[] names, int answer, InputTable input, Func<BatchPrompt, string, string,
+        string> lineOf)
     {
         _path = path;
         _names = names;
@@ -31,7 +33,7 @@ internal sealed class PackedAnswers
             return;
         foreach (var (i, cells) in (IsWorkbook ? SheetRows() : ParquetCells()).Index())
             _packed.Add(i < input.Prompts.Count && Repeats(cells, InputTable.RowOf(input.Prompts[i]))
-                ? lineOf(input.Prompts[i], cells[input.Columns.Count], cells[^1])
+                ? lineOf(input.Prompts[i], cells[answer], cells[^1])
                 : throw Foreign($"row {i + 1} has another prompt"));
     }
 
@@ -90,6 +92,7 @@ internal sealed class PackedAnswers
     }
 
     private bool Repeats(string[] cells, JsonElement row) => _input.Columns.Zip(cells)
+        .Where(cell => cell.First != _input.Shape.Fill)
         .All(cell => _input.Shape.Dates.Contains(cell.First) || Holds(cell.Second, row.Value(cell.First)));
 
     // Formats spell numbers, missing keys and line breaks in their own ways, so only texts are compared.

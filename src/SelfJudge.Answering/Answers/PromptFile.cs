@@ -3,7 +3,9 @@ using System.Text.Json.Serialization;
 using System.Text.RegularExpressions;
 using SelfJudge.Answering.Models;
 using SelfJudge.Preferences.Data;
+using SelfJudge.Preferences.Data.Tasks;
 using SelfJudge.Preferences.Recipes;
+using SelfJudge.Preferences.Tasks;
 using SelfJudge.Preferences.Templates;
 using SelfJudge.Runs.Reporting;
 
@@ -28,15 +30,31 @@ internal sealed record BatchPrompt(IReadOnlyList<PromptTurn> Turns, JsonElement?
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Error { get; init; }
 
+    /// <summary>The answer that its row has already, and keeps; null if it has none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Given { get; init; }
+
+    [JsonIgnore]
+    public bool IsAsked => Error is null && Given is null;
+
     /// <summary>What is known of its table. Only a batch's first prompt has it.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public TableShape? Shape { get; init; }
 
     /// <summary>The dialogues of those prompts that are answered.</summary>
     public static IEnumerable<List<Turn>> Asked(IEnumerable<BatchPrompt> prompts) =>
-        prompts.Where(prompt => prompt.Error is null).Select(prompt => prompt.ToTurns());
+        prompts.Where(prompt => prompt.IsAsked).Select(prompt => prompt.ToTurns());
 
     public static BatchPrompt Of(IReadOnlyList<Turn> turns) => new(PromptTurn.Of(turns), null) { Row = turns[^1].Row };
+
+    public static BatchPrompt Of(PromptRow row, int index) => Of(row.Prompt) with
+    {
+        Id = row.Id,
+        Columns = row.Columns,
+        Error = row.Error,
+        Given = row.Given,
+        Shape = index == 0 ? row.Shape : null,
+    };
 
     public static BatchPrompt FromJson(string line) => JsonSerializer.Deserialize<BatchPrompt>(line, PromptResult.Json)!;
 
@@ -55,6 +73,9 @@ internal sealed partial class PromptFile(string path, string name, ColumnPaths? 
     private readonly SortedSet<int> _cut = [];
 
     public string Name => name;
+
+    /// <summary>The task of the model that is to answer. It decides how rows are read, so it is set first.</summary>
+    public TaskRecipe? Taught { get; set; }
 
     /// <summary>Where the prompts can be read, until this is disposed.</summary>
     public string Location => path;
@@ -98,11 +119,13 @@ internal sealed partial class PromptFile(string path, string name, ColumnPaths? 
     {
         var report = new DataReport();
         var count = 0;
+        var open = 0;
         try
         {
             foreach (var some in Rows(report, forGraders: false).Chunk(CheckedAtOnce))
             {
-                var places = Enumerable.Range(0, some.Length).Where(place => some[place].Error is null).ToList();
+                var places = Enumerable.Range(0, some.Length)
+                    .Where(place => some[place] is { Error: null, Given: null }).ToList();
                 var asked = places.ConvertAll(place => some[place].Prompt);
                 if (asked.Count > 0)
                 {
@@ -111,6 +134,7 @@ internal sealed partial class PromptFile(string path, string name, ColumnPaths? 
                 }
 
                 count += some.Length;
+                open += asked.Count;
             }
         }
         catch (DataException e) when (Temporary is not null)
@@ -122,6 +146,8 @@ internal sealed partial class PromptFile(string path, string name, ColumnPaths? 
             + $"{rows.Key}, so {Amounts.Count(rows.Value.Count, "row")} will have no answer").ToList();
         if (report.Kept == 0)
             throw new DataException($"{name}: no row has a prompt: fill them in, or name their column with --columns");
+        if (open == 0)
+            throw new DataException($"{name}: every row has its {Taught?.Fill} already: clear the cells to be filled");
         foreach (var note in report.Notes.Concat(skipped))
             Notes.Say($"note: {note.Replace(path, name, StringComparison.Ordinal)}");
         if (_cut.Count > 0)
@@ -133,19 +159,14 @@ internal sealed partial class PromptFile(string path, string name, ColumnPaths? 
 
     /// <summary>The prompts that <see cref="Check"/> has seen.</summary>
     public IEnumerable<BatchPrompt> Read(SubmittedModel model) =>
-        Rows(new DataReport(), model.Graders is not null).Select((row, index) => BatchPrompt.Of(row.Prompt) with
-        {
-            Id = row.Id,
-            Columns = row.Columns,
-            IsCut = _cut.Contains(index),
-            Error = row.Error,
-            Shape = index == 0 ? row.Shape : null,
-        });
+        Rows(new DataReport(), model.Graders is not null)
+            .Select((row, index) => BatchPrompt.Of(row, index) with { IsCut = _cut.Contains(index) });
 
     public void Dispose() => Temporary?.Delete(recursive: true);
 
     private IEnumerable<PromptRow> Rows(DataReport report, bool forGraders) =>
-        PreferenceFiles.StreamQuestions(path, report, columns, forGraders, isBatch: true);
+        Taught is { } task ? TaskRows.Prompts(path, task, report, columns, forGraders)
+            : PreferenceFiles.StreamQuestions(path, report, columns, forGraders, isBatch: true);
 
     private static string EndingOf(string file, bool hasColumns)
     {

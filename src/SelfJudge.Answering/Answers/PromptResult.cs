@@ -7,6 +7,7 @@ using SelfJudge.Preferences.Sampling;
 using SelfJudge.Preferences.Serialization;
 using SelfJudge.Preferences.Templates;
 using SelfJudge.Preferences.Tournaments;
+using SelfJudge.Runs.Logs;
 
 namespace SelfJudge.Answering.Answers;
 
@@ -61,7 +62,7 @@ internal sealed record PromptResult(int Index, string Job, IReadOnlyList<PromptT
     public string? Error { get; init; }
 
     public static PromptResult Unanswered(string job, int index, BatchPrompt prompt) =>
-        new(index, job, prompt.Turns, "", -1, [], [], []) { Id = prompt.Id, Error = prompt.Error };
+        new(index, job, prompt.Turns, prompt.Given ?? "", -1, [], [], []) { Id = prompt.Id, Error = prompt.Error };
 
     public static PromptResult Of(string job, BatchPrompt prompt, PromptOutcome outcome) =>
         Of(job, prompt.ToTurns(), outcome) with { Id = prompt.Id, PromptCut = prompt.IsCut };
@@ -97,6 +98,13 @@ internal sealed record CompletionResult(string Text, ulong Seed, FinishReason Fi
     /// <summary>What follows its thoughts; null if it has none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Response { get; init; }
+
+    public static CompletionResult Of(PlayedSample s) => new(s.Text, s.Seed, s.Finish, s.Tokens, s.LogProb)
+    {
+        Score = s.Score,
+        Thoughts = s.Thoughts,
+        Response = s.Response,
+    };
 
     public static CompletionResult Of(Completion c) =>
         new(c.Text, c.Seed, c.Finish, c.Ids.Length, c.LogProbs.Sum(p => (double)p))

@@ -92,7 +92,7 @@ internal sealed class Submission(IReadOnlyList<IReadOnlyList<Turn>> prompts, Sub
 
         async Task<PromptResult> Answer(int index, CancellationToken stop)
         {
-            if (RowAt(index).Error is not null)
+            if (!RowAt(index).IsAsked)
                 return PromptResult.Unanswered(Job, index, RowAt(index));
             var outcome = await _answerer.Play(client, index, prompts[index], stop);
             return PromptResult.Of(Job, RowAt(index), outcome);

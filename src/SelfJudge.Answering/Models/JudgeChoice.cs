@@ -67,8 +67,11 @@ public sealed record JudgeChoice
 
     private static SubmittedModel InForm(SubmittedModel model, JudgeForm form)
     {
+        if (!form.HasTemplate())
+            return model.Weights()?.Form == form ? model
+                : throw new UserError($"--judge-form {form.Name()} needs a model that 'align' has taught by examples");
         List<string> templates = [.. model.JudgeTemplates.Select(name => PointwiseTemplates.InForm(name, form))];
         return PointwiseTemplates.FindProblem(templates, form) is { } problem ? throw new UserError($"--judge-form: {problem}")
-            : model with { JudgeTemplates = templates, Probe = null };
+            : model with { JudgeTemplates = templates, Probe = null, PrefersTemplates = true };
     }
 }

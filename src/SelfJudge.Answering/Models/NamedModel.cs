@@ -1,5 +1,3 @@
-using System.IO.Hashing;
-using System.Text;
 using SelfJudge.Abstractions;
 using SelfJudge.Modeling.Checkpoints;
 using SelfJudge.Modeling.Tokenizers;
@@ -48,13 +46,21 @@ internal static class NamedModel
                     ModelFolder.Check(folder, part.DialogueTemplate);
                 else if (model.Chain.FirstOrDefault(p => p.BaseId is null)?.Folder is { } baseFolder)
                     AdapterFolder.Check(folder, ModelFolder.ReadConfig(baseFolder));
+        var card = TaskFile.Find(model.Name);
         return model with
         {
+            Card = card,
+            Sampling = card?.Sampling ?? model.Sampling,
+            PrefersTemplates = judgeTemplate is not null,
             Chain = ModelIds.WithContent(model.Chain),
             Reference = ModelIds.WithContent(model.Reference),
             Probe = judgeTemplate is null ? ProbeFile.Find(model.Name) ?? model.Probe : null,
         };
     }
+
+    /// <summary>Whether a model is at hand, so that looking at it downloads nothing.</summary>
+    public static bool IsLocal(string? named) =>
+        named is null || Path.Exists(named) || RunNames.TryFind(named) is not null;
 
     /// <exception cref="UserError">There is no completed run.</exception>
     public static string NewestRun() => RunNames.All().LastOrDefault(r => File.Exists(new RunFolder(r).Result))

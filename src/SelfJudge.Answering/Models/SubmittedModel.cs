@@ -4,10 +4,12 @@ using System.Text.Json.Serialization;
 using SelfJudge.Abstractions;
 using SelfJudge.Modeling.Checkpoints;
 using SelfJudge.Modeling.Tokenizers;
+using SelfJudge.Preferences.Faithfulness;
 using SelfJudge.Preferences.Judging;
 using SelfJudge.Preferences.Probes;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Preferences.Sampling;
+using SelfJudge.Preferences.Tasks;
 using SelfJudge.Preferences.Templates;
 using SelfJudge.Runs.Graders;
 using SelfJudge.World;
@@ -51,13 +53,24 @@ internal sealed record SubmittedModel(string Name, IReadOnlyList<ModelReference>
     [JsonConverter(typeof(ProbeJson))]
     public Probe? Probe { get; init; }
 
+    /// <summary>The job that it has learned from examples; null if there is none.</summary>
+    public TaskCard? Card { get; init; }
+
+    /// <summary>Whether its task's judge gives way to templates that its user has asked for.</summary>
+    public bool PrefersTemplates { get; init; }
+
+    /// <summary>What judges on top of it; null if graders or its templates do.</summary>
+    public IJudgeWeights? Weights() =>
+        (IJudgeWeights?)Probe ?? (Graders is null && !PrefersTemplates ? Card?.Judge : null);
+
     /// <summary>The probe's reader, if that is not the model itself without its adapter.</summary>
     public ModelReference? Reader { get; init; }
 
     public string JudgeId => Graders ?? (Probe is null ? Chain[^1].Id : Reader?.Id ?? BaseId);
 
     /// <summary>What its probe is, so that a file is not continued with another; empty without one.</summary>
-    public string ProbeText() => Probe?.ToJson() + (Reader is null ? "" : InJob(Reader));
+    public string ProbeText() => Probe?.ToJson() + (Reader is null ? "" : InJob(Reader))
+        + (Weights() is FaithfulnessScore ? JudgeForm.Faithfulness.Name() : "");
 
     /// <summary>Whether it continues a file that knows its weights only by the earlier fingerprint.</summary>
     [JsonIgnore]

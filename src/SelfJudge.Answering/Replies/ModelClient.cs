@@ -55,18 +55,22 @@ internal sealed class ModelClient(IGrainFactory grains, SubmittedModel model, bo
 
     /// <summary>A request for some samples. The first has the seed itself, so one seed gives one text however it is asked for.</summary>
     public ReplyRequest Request(ReplyPrompt prompt, int samples, ulong seed, SamplingOptions sampling) =>
-        new(model.Id, prompt, [seed, .. DerivedSeeds(seed, samples).Skip(1)], sampling);
+        new(model.Id, prompt.Turns is { } turns ? prompt with { Turns = Asked(turns) } : prompt,
+            [seed, .. DerivedSeeds(seed, samples).Skip(1)], sampling);
 
     /// <summary>Samples for one prompt of a batch. Every seed is derived, as in training, and a prompt that is too long is cut.</summary>
     public Task<SampleResponse> Sample(IReadOnlyList<Turn> prompt, int samples, ulong seed, SamplingOptions sampling,
         CancellationToken cancellation)
     {
-        var request = new SampleRequest(model.Id, prompt, [.. DerivedSeeds(seed, samples)], sampling, null);
+        var request = new SampleRequest(model.Id, Asked(prompt), [.. DerivedSeeds(seed, samples)], sampling, null)
+        {
+            Steering = ReplySteering.For(model.Card),
+        };
         return Ask(host => grains.GetGrain<IPolicyReplicaGrain>(host).Sample(request, cancellation), cancellation);
     }
 
     public Task<IReadOnlyList<ReplyPiece>> Reply(ReplyRequest request, CancellationToken cancellation) =>
-        Ask(host => grains.GetGrain<IPolicyReplicaGrain>(host).Reply(request, cancellation), cancellation);
+        Ask(host => grains.GetGrain<IPolicyReplicaGrain>(host).Reply(InFormat(request), cancellation), cancellation);
 
     /// <summary>The replies as they are drawn. A slow reader does not hold the model back.</summary>
     /// <exception cref="ReplyChangedException">A host took over from one that died, and began differently.</exception>
@@ -74,6 +78,7 @@ internal sealed class ModelClient(IGrainFactory grains, SubmittedModel model, bo
     {
         using var over = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         var relay = new ReplyRelay();
+        request = InFormat(request);
         var stop = over.Token;
         var following = Ask(host => relay.Follow(grains.GetGrain<IPolicyReplicaGrain>(host).Stream(request, stop), stop), stop);
         following.Ignore();
@@ -106,7 +111,7 @@ internal sealed class ModelClient(IGrainFactory grains, SubmittedModel model, bo
         CancellationToken cancellation) => AskPromptGrain(key, (host, probe) => new PromptRequest
         {
             Index = index,
-            Turns = prompt,
+            Turns = Asked(prompt),
             PolicyHost = host,
             PolicyModel = model.Id,
             JudgeHost = host,
@@ -117,7 +122,7 @@ internal sealed class ModelClient(IGrainFactory grains, SubmittedModel model, bo
             Seed = seed,
             Prior = Prior,
             Scoring = new Scoring(Scorer.None) { Weights = probe },
-            Steering = model.Steering,
+            Steering = ReplySteering.For(model.Card, model.Steering),
             Stop = [.. model.Stop],
         }, cancellation);
 
@@ -183,6 +188,11 @@ internal sealed class ModelClient(IGrainFactory grains, SubmittedModel model, bo
         .. new[] { model.Reader }.OfType<ModelReference>(),
     ];
 
+    private IReadOnlyList<Turn> Asked(IReadOnlyList<Turn> prompt) => model.Card?.Task.Asked(prompt) ?? prompt;
+
+    private ReplyRequest InFormat(ReplyRequest request) => request.Prompt is not { Turns: not null, Text: "" } ? request
+        : request with { Steering = ReplySteering.For(model.Card, request.Steering) };
+
     private static IEnumerable<ulong> DerivedSeeds(ulong seed, int samples) =>
         Enumerable.Range(0, samples).Select(i => Seeds.Derive(seed, i));
 
@@ -191,7 +201,7 @@ internal sealed class ModelClient(IGrainFactory grains, SubmittedModel model, bo
         : await prior.Weigh([.. samples.Select(s => (s.Ids, s.LogProb))], asked => LogProbs(asked, cancellation));
 
     // The timeline gets the attempts that came to nothing. One that a later call has joined is not among them.
-    private async Task<PromptOutcome> AskPromptGrain(string key, Func<string, Probe?, PromptRequest> request,
+    private async Task<PromptOutcome> AskPromptGrain(string key, Func<string, IJudgeWeights?, PromptRequest> request,
         CancellationToken cancellation)
     {
         var attempts = new ConcurrentQueue<(string Host, DateTimeOffset At)>();
@@ -206,10 +216,10 @@ internal sealed class ModelClient(IGrainFactory grains, SubmittedModel model, bo
         return outcome with { Timeline = [.. lost.Where(attempt => attempt.Ended <= first.Began), .. spans] };
     }
 
-    private async Task<T> AskJudge<T>(Func<string, Probe?, Task<T>> question, CancellationToken cancellation)
+    private async Task<T> AskJudge<T>(Func<string, IJudgeWeights?, Task<T>> question, CancellationToken cancellation)
     {
         var probe = await Probe().WaitAsync(cancellation);
-        return await Ask(host => question(host, probe), cancellation);
+        return await Ask(host => question(host, probe ?? model.Weights()), cancellation);
     }
 
     // One host fits it for all. After a failure, the next request tries again.

@@ -46,8 +46,10 @@ internal sealed record NamedJudge(string Name, IReadOnlyList<string> Templates, 
         if (PointwiseTemplates.FindProblem(templates, null) is { } mixed)
             throw new UserError($"--judge-template: {mixed}");
         var own = choice.AppliedTo(templates.Count > 0 ? new SubmittedModel(submitted.Name, submitted.Chain, templates, new())
-            : new SubmittedModel(submitted.Name, submitted.Chain, submitted.JudgeTemplates, new()) { Probe = submitted.Probe });
-        return new NamedJudge(own.Name, own.Probe is null ? own.JudgeTemplates : ["probe"], JudgeCatalog.OfModels(own.Chain))
+            : new SubmittedModel(submitted.Name, submitted.Chain, submitted.JudgeTemplates, new())
+            { Probe = submitted.Probe, Card = submitted.Card });
+        return new NamedJudge(own.Name, own.Weights() is { } fitted ? [fitted.Form.Name()]
+            : own.JudgeTemplates, JudgeCatalog.OfModels(own.Chain))
         {
             Model = own,
         };

@@ -31,7 +31,7 @@ internal sealed record CompareRequest(
     [property: Id(4)] List<(int First, int Second)> Pairs,
     [property: Id(5)] Cohort? Cohort,
     [property: Id(6)] List<ResponseIds>? Sampled,
-    [property: Id(7)] Probe? Weights = null)
+    [property: Id(7)] IJudgeWeights? Weights = null)
 {
     public static Candidates CandidatesOf(IReadOnlyList<Turn> turns, IReadOnlyList<string> texts, IReadOnlyList<ResponseIds>? sampled) =>
         new(turns, texts) { Ids = sampled is [var first, ..] ? new SampledIds(first.Prompt, [.. sampled.Select(s => s.Response)]) : null };
@@ -43,7 +43,8 @@ internal sealed record CompareResponse([property: Id(0)] List<Verdict> Verdicts,
 
 [GenerateSerializer, Immutable, Alias("sj.Grade")]
 internal record struct GradeSurrogate([property: Id(0)] double[] Values, [property: Id(1)] string?[] Principles,
-    [property: Id(2)] double? LogProb, [property: Id(3)] double? Relevance, [property: Id(4)] bool IsMissing);
+    [property: Id(2)] double? LogProb, [property: Id(3)] double? Relevance, [property: Id(4)] bool IsMissing,
+    [property: Id(5)] string? Remark);
 
 [RegisterConverter]
 internal sealed class GradeConverter : IConverter<Grade, GradeSurrogate>
@@ -55,8 +56,9 @@ internal sealed class GradeConverter : IConverter<Grade, GradeSurrogate>
             LogProb = surrogate.LogProb,
             Relevance = surrogate.Relevance,
             IsMissing = surrogate.IsMissing,
+            Remark = surrogate.Remark,
         };
 
     public GradeSurrogate ConvertToSurrogate(in Grade value) =>
-        new([.. value.Values], [.. value.Principles], value.LogProb, value.Relevance, value.IsMissing);
+        new([.. value.Values], [.. value.Principles], value.LogProb, value.Relevance, value.IsMissing, value.Remark);
 }

@@ -1,13 +1,12 @@
 using SelfJudge.Abstractions;
 using SelfJudge.Preferences.Judging;
-using SelfJudge.Preferences.Probes;
 using SelfJudge.Preferences.Sampling;
 
 namespace SelfJudge.Grains.Judging;
 
 /// <summary>A judge that a judge replica has, as other grains ask it.</summary>
 internal sealed class RemoteJudge(IGrainFactory grains, string host, string model, IReadOnlyList<string> templates,
-    Probe? weights = null) : IJudge
+    IJudgeWeights? weights = null) : IJudge
 {
     public async Task<Judgments> Compare(Candidates candidates, IReadOnlyList<(int First, int Second)> pairs, Cohort? cohort,
         CancellationToken cancellation)

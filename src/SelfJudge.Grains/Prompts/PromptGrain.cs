@@ -151,7 +151,7 @@ public sealed partial class PromptGrain(PromptGrainOptions options, Serializer s
                 Rewarded = compared.Rewarded,
                 Inconsistent = compared.Inconsistent,
                 Figures = PromptFigures.Of(request.Turns[^1].Content, sampled.Completions, compared.Bracket,
-                    request.Scoring?.Weights?.Rules).Concat(compared.Figures).ToDictionary(),
+                    request.Scoring?.Rules).Concat(compared.Figures).ToDictionary(),
                 Scored = compared.Scored,
                 Openings = request.Scoring?.WatchesRelevance != true ? null
                     : [.. sampled.Completions.Select(c => Degeneration.Opening(c.JudgedText()))],

@@ -116,7 +116,8 @@ public sealed class PolicyReplicaGrain(IModelHost host) : Grain, IPolicyReplicaG
     private Task<SampledSequence[]> Write(ReplyRequest request, Action<ReplyPiece> write, CancellationToken cancellation) => Task.Run(() =>
     {
         if (request.Prompt.Turns is { } turns && ThoughtMarks.Of(host.EncoderOf(request.Model).Dialogue) is { } marks)
-            request = request.Steering?.JsonSchema is null ? request with { Spelled = [.. request.Spelled, marks.Opening, marks.Closing] }
+            request = request.Steering is null or { JsonSchema: null, Choices: null }
+                ? request with { Spelled = [.. request.Spelled, marks.Opening, marks.Closing] }
                 : request with { Prompt = request.Prompt with { Turns = ToolTurns.With(turns, new() { [JinjaTemplate.Switch] = false }) } };
         var writer = new ReplyWriter(request, host.EncoderOf(request.Model), write);
         var steered = request.Steering is null ? null

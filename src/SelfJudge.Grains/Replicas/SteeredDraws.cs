@@ -21,12 +21,15 @@ internal sealed class SteeredDraws
     private readonly GrammarState? _start;
     private readonly Func<CallWatch>? _newWatch;
     private readonly float[] _logits;
+    private readonly int _samples;
+    private int _choosers;
 
     /// <exception cref="ArgumentException">A biased token or the schema is wrong, or the begun answer does not fit the schema.</exception>
     public SteeredDraws(ReplyRequest request, ReplyWriter writer, TextTokenizer tokenizer, DecoderConfig config)
     {
         _steering = request.Steering!;
         _options = request.Sampling;
+        _samples = request.Seeds.Count;
         _spelled = new SpelledTokens(request, tokenizer);
         _ends = [.. config.EosTokenIds.Where(id => (uint)id < config.VocabSize)];
         _prompt = [.. writer.Prompt.Where(id => (uint)id < config.VocabSize)];
@@ -44,9 +47,12 @@ internal sealed class SteeredDraws
             _start = JsonGrammar.Start(schema, _steering.JsonOpening, _steering.JsonClosing)
                 .After(Encoding.UTF8.GetBytes(request.Prompt.Turns is null ? "" : request.Prompt.Text))
                 ?? throw new ArgumentException("the answer that the messages begin does not fit the format");
+        else if (_steering.Choices is { } choices)
+            _start = ChoiceGrammar.Start(choices);
     }
 
-    public ITokenChooser NewChooser() => new Chooser(this);
+    /// <summary>The host asks for one for each sample, in their order.</summary>
+    public ITokenChooser NewChooser() => new Chooser(this, _options.OfSample(_choosers++ % _samples));
 
     private void Penalize(Dictionary<int, int> counts)
     {
@@ -61,16 +67,16 @@ internal sealed class SteeredDraws
             _logits[id] = float.NegativeInfinity;
     }
 
-    private int? Draw(double uniform)
+    private int? Draw(SamplingOptions options, double uniform)
     {
         var max = TensorPrimitives.Max<float>(_logits);
         if (float.IsNegativeInfinity(max))
             return null;
-        if (_steering.MinP > 0 && max + _options.Temperature * Math.Log(_steering.MinP) is var least)
+        if (_steering.MinP > 0 && max + options.Temperature * Math.Log(_steering.MinP) is var least)
             for (var id = 0; id < _logits.Length; id++)
                 if (_logits[id] < least)
                     _logits[id] = float.NegativeInfinity;
-        return _sampler.Draw(_logits, _options, uniform).Token;
+        return _sampler.Draw(_logits, options, uniform).Token;
     }
 
     // Most special tokens have no text, and would let the model stand still.
@@ -78,7 +84,7 @@ internal sealed class SteeredDraws
         _spelled.BytesOf(id) is { Length: > 0 } bytes && !_ends.Contains(id) ? state.After(bytes) is not null
             : state.IsComplete && _ends.Contains(id);
 
-    private sealed class Chooser(SteeredDraws draws) : ITokenChooser
+    private sealed class Chooser(SteeredDraws draws, SamplingOptions options) : ITokenChooser
     {
         private readonly Dictionary<int, int> _counts = [];
         private readonly CallWatch? _watch = draws._newWatch?.Invoke();
@@ -87,7 +93,7 @@ internal sealed class SteeredDraws
         public int? Choose(ReadOnlySpan<float> logits, double uniform)
         {
             Prepare(logits);
-            var token = draws.Draw(uniform);
+            var token = draws.Draw(options, uniform);
             // Most tokens fit, so the vocabulary is searched only after one that does not. A second draw among those that fit gives each
             // the probability that a single draw among them would.
             if (_state is { } state && token is { } drawn && !draws.Allows(state, drawn))
@@ -96,7 +102,7 @@ internal sealed class SteeredDraws
                 for (var id = 0; id < logits.Length; id++)
                     if (!draws.Allows(state, id))
                         draws._logits[id] = float.NegativeInfinity;
-                token = draws.Draw(CounterRandom.Uniform(BitConverter.DoubleToUInt64Bits(uniform), 0));
+                token = draws.Draw(options, CounterRandom.Uniform(BitConverter.DoubleToUInt64Bits(uniform), 0));
             }
             if (token is { } chosen)
             {

@@ -2,6 +2,7 @@ using SelfJudge.Abstractions;
 using SelfJudge.Grains.Training;
 using SelfJudge.Modeling.Checkpoints;
 using SelfJudge.Preferences.Data;
+using SelfJudge.Preferences.Data.Tasks;
 using SelfJudge.Preferences.Feedback;
 using SelfJudge.Preferences.Judging;
 using SelfJudge.Preferences.Methods;
@@ -47,9 +48,13 @@ internal sealed class RunEvaluation(string runId, RunRequest request, Recipe rec
 
     public async Task Run(IReadOnlyList<JudgeKind> kinds, Func<double> elapsed)
     {
+        RunOutcome? outcome = null;
         try
         {
-            await Answer();
+            if (data is ExampleData examples)
+                outcome = await new TaskEvaluation(runId, recipe, folder, examples, _hosts, grains, phase).Run(stages);
+            else
+                await Answer();
             await CompleteLineage();
         }
         finally
@@ -58,7 +63,8 @@ internal sealed class RunEvaluation(string runId, RunRequest request, Recipe rec
         }
         using var comparison = _scores.Baseline is not { } baseline ? null
             : new RunComparison(runId, request, recipe, EvaluationJudge.Of(recipe), kinds, Prompts, baseline, grains, phase, _scores.IdsOf);
-        var outcome = await _scores.Outcome(folder, stages, comparison is null ? null : comparison.WinRateOf, () => comparison?.Judge());
+        outcome ??= await _scores.Outcome(folder, stages, comparison is null ? null : comparison.WinRateOf, () =>
+            comparison?.Judge());
         await outcome.Write(elapsed());
     }
 
@@ -108,12 +114,15 @@ internal sealed class RunEvaluation(string runId, RunRequest request, Recipe rec
         var answers = await AnswersOf(recipe.Stages[^1].Name);
         await Task.Run(() => (line with { Own = new RunFigures(folder, recipe).Entry(answers) }).Write(folder));
 
+        IReadOnlyList<Turn> Asked(IReadOnlyList<Turn> prompt) => recipe.Task?.WithSystem(prompt) ?? prompt;
+
         async Task<string[]> AnswersOf(string stage)
         {
             var model = await grains.GetGrain<ITrainerGrain>(runId).EnsureLoaded(request, stage);
             var replica = grains.GetGrain<IPolicyReplicaGrain>(model.Host);
             var sampled = await Task.WhenAll(line.Prompts.Select((prompt, i) => replica.Sample(
-                new SampleRequest(model.Id, [new Turn(Role.User, prompt)], [(ulong)i], recipe.Sampling, null), default)));
+                new SampleRequest(model.Id, Asked([new Turn(Role.User, prompt)]), [(ulong)i], recipe.Sampling, null),
+                    default)));
             return [.. sampled.Select(response => response.Completions[0].Text)];
         }
     }

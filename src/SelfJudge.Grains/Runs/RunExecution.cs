@@ -2,7 +2,6 @@ using Orleans.Runtime.Placement;
 using SelfJudge.Abstractions;
 using SelfJudge.Grains.Training;
 using SelfJudge.Modeling.Checkpoints;
-using SelfJudge.Modeling.Files;
 using SelfJudge.Preferences.Data;
 using SelfJudge.Preferences.Evaluation;
 using SelfJudge.Preferences.Methods;

@@ -65,6 +65,7 @@ internal sealed class StepPrompts(string runId, Recipe recipe, StageRecipe stage
             Comparisons = stage.Grpo.ComparisonStrategy,
             Revision = recipe.Revision,
             Branch = stage.Branch,
+            Steering = scoring.Steering,
             JudgeReadsThoughts = recipe.JudgeReadsThoughts(),
             JudgeIsReference = scoring.Scorer == Scorer.Grades && stage.Spec.LearnsPreferences && stage.HasReference
                 && JudgeOn(host) == host.Initial,

@@ -10,8 +10,17 @@ public sealed record AlignOptions
     /// <summary>A Hugging Face folder or name. A run is continued, with its judge.</summary>
     public required string Model { get; init; }
 
-    /// <summary>Files or folders of preference pairs.</summary>
+    /// <summary>Files or folders of preference pairs, or of examples.</summary>
     public IReadOnlyList<string> Data { get; init; } = [];
+
+    /// <summary>The column of a sheet that the model is to write. Filled rows are its examples.</summary>
+    public string? Fill { get; init; }
+
+    /// <summary>The columns that it writes from. The default is all others but ids.</summary>
+    public IReadOnlyList<string> From { get; init; } = [];
+
+    /// <summary>The system message of a task. The default is the one that all its examples have.</summary>
+    public string? System { get; init; }
 
     /// <summary>A file of prompts for Self-Judge. The default is the prompts of the data.</summary>
     public string? Prompts { get; init; }

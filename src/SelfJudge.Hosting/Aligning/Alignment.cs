@@ -3,6 +3,7 @@ using SelfJudge.Answering.Models;
 using SelfJudge.Hosting.Recipes;
 using SelfJudge.Hosting.Sessions;
 using SelfJudge.Preferences.Data;
+using SelfJudge.Preferences.Data.Tasks;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Preferences.Templates;
 using SelfJudge.Runs.Continuing;
@@ -31,6 +32,16 @@ internal sealed class Alignment(AlignOptions options, ClusterAddress? cluster, D
     /// <exception cref="UserError">The options contradict each other, or the run does not fit.</exception>
     public async Task<Recipe> Plan(CancellationToken cancellation)
     {
+        var hasOwnLayout = options.Recipe is not null || new RecipeOverrides(options.Settings).Has("data.columns");
+        if (options.Fill is not null
+            || HasPairs && !hasOwnLayout && Files.TrueForAll(f => TaskRows.HoldsExamples(f, options.Columns)))
+            return await new TaskPlanner(options, Files, cluster, device).Plan(cancellation);
+        if (HasPairs && !hasOwnLayout && options.Columns is null
+            && TaskRows.ColumnsOfUnknownTable(Files[0]) is [_, _, ..] columns)
+            throw new UserError($"{Files[0]} has the columns {string.Join(", ", columns)}. For examples, name the "
+                + "answers' column with --fill. For pairs, write --columns prompt=…,chosen=…,rejected=…");
+        if (options.From.Count > 0 || options.System is not null)
+            throw new UserError("--from and --system go with examples: name a sheet with --data and --fill COLUMN");
         var continued = FindContinued();
         if (continued is not null && options.TopLayers)
             throw new UserError("--top-layers: a continued run keeps its own layers, so leave this option out");
@@ -82,6 +93,8 @@ internal sealed class Alignment(AlignOptions options, ClusterAddress? cluster, D
         if (File.Exists(Path.Combine(options.Model, "config.json")) || RunNames.TryFind(options.Model) is not { } run
             || new Continuation(run) is not { HasJudge: true } earlier)
             return null;
+        if (earlier.Earlier.Task is not null)
+            throw new UserError($"{run.Name} has learned from examples: 'submit ROWS --learn NEW' continues it");
         var continued = new ContinuedRecipe(earlier, HasPairs, _feedback.HasTeacher, _feedback.HasGraders);
         var obstacle = options.Recipe is null ? continued.FindObstacle(Overrides) : "--recipe names another recipe";
         if (obstacle is null)
@@ -131,5 +144,6 @@ internal sealed class Alignment(AlignOptions options, ClusterAddress? cluster, D
     }
 
     private static UserError NoPairs() =>
-        new("align needs a model and pairs of a chosen and a rejected answer: 'data inspect' shows what --data holds");
+        new("align needs a model and pairs of a chosen and a rejected answer: 'data inspect' shows what --data holds. "
+            + "For a sheet of examples, name the answers' column with --fill");
 }

@@ -37,14 +37,14 @@ internal sealed class ContinuedRecipe(Continuation earlier, bool hasPairs, bool 
     public string? FindObstacle(RecipeOverrides settings)
     {
         var isProbed = _next.IsProbed(Stage);
-        var form = isProbed ? JudgeForm.Probe : _next.FormOf(Stage);
+        var form = _next.FittedFormOf(Stage) ?? _next.FormOf(Stage);
         if (int.TryParse(settings.Value("revision"), out var revision) && !new RevisionRules(revision).ContinuesRuns)
             return $"revision {revision} continues no run";
         if (settings.Given.FirstOrDefault(s => s.Stage is not (null or "0") && s.Stage != Stage.Name) is { } other)
             return $"--set {other.Path} is not for its stage, {Stage.Name}";
         if (settings.Value("judge.form") is { } named && !named.Equals($"{form}", StringComparison.OrdinalIgnoreCase))
             return "its judge has another form";
-        if (hasTeacher && !isProbed && (form == JudgeForm.Pairwise || !_next.JudgeOf(Stage).IsOwn))
+        if (hasTeacher && !isProbed && (!form.GivesScores() || !_next.JudgeOf(Stage).IsOwn))
             return "its judge cannot learn labels";
         // From full weights a new run can make a judge that learns them.
         return hasPairs && !isProbed && earlier.Earlier.AdapterOf(earlier.Last) is null

@@ -26,8 +26,12 @@ internal sealed class PromptWork : IBatchWork
     public async Task<StoredLines> Answer(int index, string line, CancellationToken cancellation)
     {
         var prompt = BatchPrompt.FromJson(line);
-        if (prompt.Error is not null)
-            return new() { Lines = [PromptResult.Unanswered(_answerer.Job, index, prompt).ToJson()], HasFailed = true };
+        if (!prompt.IsAsked)
+            return new()
+            {
+                Lines = [PromptResult.Unanswered(_answerer.Job, index, prompt).ToJson()],
+                HasFailed = prompt.Error is not null,
+            };
         var outcome = await _answerer.Play(_client, KeyOf(_batch, index), index, prompt.ToTurns(), cancellation);
         return new StoredLines { Lines = [PromptResult.Of(_answerer.Job, prompt, outcome).ToJson()], Timeline = outcome.Timeline };
     }

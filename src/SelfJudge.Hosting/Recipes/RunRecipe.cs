@@ -3,8 +3,10 @@ using SelfJudge.Answering.Graders;
 using SelfJudge.Answering.Models;
 using SelfJudge.Modeling.Checkpoints;
 using SelfJudge.Preferences.Data;
+using SelfJudge.Preferences.Data.Tasks;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Preferences.Templates;
+using SelfJudge.Runs.Continuing;
 using SelfJudge.Runs.Folders;
 using SelfJudge.Runs.Judging;
 using SelfJudge.World;
@@ -47,6 +49,8 @@ internal static class RunRecipe
         }
         else if (recipe is { Evaluation: not null, Data.WorldPairs: 0, Model.Path: { } start } && recipe.EvaluationJudge().Kind is null)
             CheckJudge("model.path", start, recipe.Model.DialogueTemplate, recipe.Judge.Templates);
+        if (recipe.Task is not null)
+            return (EpochSteps.Resolve(recipe, TaskFit.Read(recipe)), null);
         var read = recipe.Data.WorldPairs > 0 ? null : new FileTrainingData(recipe.Data, recipe.Seed, recipe.Revision, recipe.HasGraders());
         if (read is not null)
         {
@@ -88,7 +92,8 @@ internal static class RunRecipe
             recipe.Data.ExtraAnswers }.Concat(recipe.Data.Sources.Select(s => s.Path)).OfType<string>();
         if (named.Any(p => !Path.Exists(p)))
             return (recipe, null);
-        var read = RecipeData.Load(recipe.Data, recipe.Seed, revision: recipe.Revision);
+        var read = recipe.Task is not null ? new ExampleData(recipe)
+            : RecipeData.Load(recipe.Data, recipe.Seed, revision: recipe.Revision);
         return (EpochSteps.Resolve(recipe, read), read);
     }
 
@@ -125,8 +130,8 @@ internal static class RunRecipe
     private static IEnumerable<string> JudgeFolders(Recipe recipe) =>
         recipe.Stages.Select(recipe.JudgeOf).Append(recipe.ProbeReader).OfType<JudgeRef.Folder>().Select(f => f.Path).Distinct();
 
-    // Names become what they mean, paths absolute.
-    private static Recipe Resolve(Recipe recipe, bool isPlan)
+    /// <summary>Names become what they mean, and paths absolute.</summary>
+    public static Recipe Resolve(Recipe recipe, bool isPlan)
     {
         if (recipe.Batch is not null)
             throw new UserError("batch: this recipe is that of a learning batch, which 'submit --learn' starts");
@@ -173,7 +178,7 @@ internal static class RunRecipe
                 Graders = [.. recipe.Judge.Graders.Select(GraderFactory.Rooted)],
             },
         };
-        recipe = TaughtForms.Adopt(TaughtJudge.Adopt(recipe));
+        recipe = recipe.Task is null ? TaughtForms.Adopt(TaughtJudge.Adopt(recipe)) : recipe;
         // Figures go by the templates' names: two of one name would be one.
         var templates = recipe.Judge.Templates.Concat(recipe.Judge.Endpoints.SelectMany(e => e.Templates))
             .Concat(recipe.Stages.SelectMany(s => s.JudgeTemplates ?? [])).Distinct().ToList();
@@ -244,17 +249,19 @@ internal static class RunRecipe
     private static string ModelFolderOf(string named, string key = "model.path")
     {
         var folder = named;
+        var canContinue = false;
         if (!File.Exists(Path.Combine(named, "config.json")) && RunNames.TryFind(named) is { } run)
         {
             var recipe = run.LoadRecipe();
             folder = HandedOverModel.FolderOf(run, recipe);
+            canContinue = Continuation.CanFollow(recipe);
             if (!Directory.Exists(folder))
                 throw new UserError($"{key}: the run in {run.Path} has no model yet: {folder} is not there; "
                     + HandedOverModel.WayOn(run));
         }
         if (AdapterFolder.IsAdapter(folder))
             throw new UserError($"{key}: {folder} is an adapter, and a run starts from whole weights; merge it first: convert --model "
-                + $"{named} --merge --out DIR" + (folder == named ? "" : $"; or continue it: align --model {named}"));
+                + $"{named} --merge --out DIR" + (!canContinue ? "" : $"; or continue it: align --model {named}"));
         return Existing(folder, key)!;
     }
 }

@@ -22,7 +22,7 @@ public static partial class JudgeCard
     /// <param name="templates">Names, or paths of files.</param>
     public static void Write(string folder, IReadOnlyList<string> templates)
     {
-        if (JudgeTemplate.ByName(templates[0]).Form != JudgeForm.Pointwise)
+        if (!JudgeTemplate.ByName(templates[0]).Form.GivesScores())
             return;
         List<string> names = [.. templates.Select((name, i) => JudgeTemplate.IsFile(name) ? $"judge-{i + 1}.yaml" : name)];
         foreach (var (source, name) in templates.Zip(names).Where(t => JudgeTemplate.IsFile(t.First)))
@@ -53,19 +53,25 @@ public static partial class JudgeCard
         }
     }
 
-    /// <summary>Copies the judge card and the probe to a folder derived from the source folder.</summary>
+    /// <summary>Copies the judge card, the probe and the task to a folder derived from the source folder.</summary>
     public static void Copy(string from, string to)
     {
         if (Read(from) is { } templates)
             Write(to, templates);
         if (ProbeFile.Find(from) is { } probe)
             ProbeFile.Write(to, probe);
+        if (TaskFile.Find(from) is { } task)
+            TaskFile.Write(to, task);
     }
 
-    /// <summary>The card and its template files as one text, for formats that are one file; null if the folder has no card.</summary>
-    internal static string? Pack(string folder) => Read(folder) is not { } templates ? null
-        : JsonSerializer.Serialize(templates.Where(JudgeTemplate.IsFile).Append(Path.Combine(folder, FileName)).Distinct()
-            .ToDictionary(file => Path.GetFileName(file), File.ReadAllText));
+    /// <summary>Card, templates and task as one text, for formats that are one file; null if there are none.</summary>
+    internal static string? Pack(string folder)
+    {
+        var files = (Read(folder) ?? []).Where(JudgeTemplate.IsFile)
+            .Union([Path.Combine(folder, FileName), Path.Combine(folder, TaskFile.Name)]).Where(File.Exists)
+            .ToDictionary(file => Path.GetFileName(file), File.ReadAllText);
+        return files.Count == 0 ? null : JsonSerializer.Serialize(files);
+    }
 
     /// <summary>Writes what <see cref="Pack"/> made into a folder.</summary>
     /// <exception cref="CheckpointException">The text is something else.</exception>
@@ -82,7 +88,7 @@ public static partial class JudgeCard
         }
     }
 
-    [GeneratedRegex(@"\Ajudge(\.json|-[0-9]{1,4}\.yaml)\z")]
+    [GeneratedRegex(@"\A((judge|task)\.json|judge-[0-9]{1,4}\.yaml)\z")]
     private static partial Regex OwnFile();
 
     private sealed record Content(string Form, List<string> Templates);

@@ -93,7 +93,7 @@ public sealed class LengthSurvey(PromptEncoder encoder, JudgeTemplate? judging)
 
     private void Measure(IReadOnlyList<Turn> prompt, string a, string b)
     {
-        if (judging!.Form == JudgeForm.Pointwise)
+        if (judging!.Form.GivesScores())
         {
             MeasureGraded(prompt, a);
             return;

@@ -13,6 +13,8 @@ internal sealed class ActiveSample(GenerationJob job, int index, DecoderConfig c
 
     public GenerationJob Job => job;
     public SamplePrompt Request => job.Request;
+    public SamplingOptions Options { get; } = job.Request.Options.OfSample(index);
+
     public DecoderModel Model => job.Policy.Model;
 
     /// <summary>Where its decoder has its keys and values.</summary>

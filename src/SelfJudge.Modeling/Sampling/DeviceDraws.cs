@@ -17,7 +17,7 @@ internal sealed class DeviceDraws(ActiveSample[] samples, int steps, int vocabul
     /// <summary>The most alternatives that a sample asks for.</summary>
     public int Alternatives { get; } = Math.Min(vocabulary, samples.Max(sample => sample.Alternatives));
 
-    public bool IsGreedy => Array.TrueForAll(samples, sample => sample.Request.Options.Temperature == 0);
+    public bool IsGreedy => Array.TrueForAll(samples, sample => sample.Options.Temperature == 0);
 
     /// <summary>The script's <c>state</c>. Its uniform numbers are those that a CPU would draw with.</summary>
     public Tensor State(Device device) => State(device, samples.Length, steps);
@@ -46,7 +46,7 @@ internal sealed class DeviceDraws(ActiveSample[] samples, int steps, int vocabul
 
     private double[] StateOf(ActiveSample sample, int uniforms)
     {
-        var options = sample.Request.Options;
+        var options = sample.Options;
         var topK = options.Temperature == 0 ? 1 : options.TopK == 0 ? vocabulary : Math.Min(options.TopK, vocabulary);
         return [sample.Last, sample.Length - 1, TokenSampler.Sharpness(options.Temperature), topK, options.TopP,
             .. Enumerable.Range(0, uniforms).Select(sample.Uniform)];

@@ -124,7 +124,7 @@ internal sealed class PagedDecoder(DecoderModel model, Func<PrefixCache?>? prefi
             Choose(sample, chooser, logits);
             return;
         }
-        var (token, logProb) = _sampler.Draw(logits, sample.Request.Options, sample.Uniform());
+        var (token, logProb) = _sampler.Draw(logits, sample.Options, sample.Uniform());
         sample.Add(token, logProb, sample.Alternatives > 0 ? _sampler.Score(logits, token, sample.Alternatives).Alternatives : []);
     }
 

@@ -198,7 +198,7 @@ public sealed class PromptEncoder
     public (EncodedJudgePrompt Prompt, string Context, string ResponseA, string ResponseB) FitJudge(JudgeTemplate template, string context,
         string responseA, string responseB, int room = 1)
     {
-        if (template.Form == JudgeForm.Pointwise)
+        if (template.Form.GivesScores())
         {
             var graded = GradePrompts.Of(this, GradePrompts.Question(this, template), [new Turn(Role.User, context)], responseA, room);
             return (new EncodedJudgePrompt(graded.Ids, graded.Yes, graded.No), context, responseA, responseB);

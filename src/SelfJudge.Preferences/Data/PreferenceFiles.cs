@@ -20,6 +20,11 @@ internal sealed record PromptRow(IReadOnlyList<Turn> Prompt, JsonElement Columns
 
     /// <summary>Why it cannot be answered; null if it can.</summary>
     public string? Error { get; init; }
+
+    /// <summary>The answer that the row has already; null if its cell is blank.</summary>
+    public string? Given { get; init; }
+
+    public string Place { get; init; } = "";
 }
 
 /// <summary>A layout in which preference data is published.</summary>
@@ -33,7 +38,7 @@ public sealed record PublishedLayout(string Name, IReadOnlyList<string> Columns,
 public static class PreferenceFiles
 {
     private const int RowsLookedAt = 100;
-    private const string EmptyPrompt = "the prompt is empty";
+    internal const string EmptyPrompt = "the prompt is empty";
 
     private static readonly string[] AnswerKeys = ["answer", "output", "response"];
 
@@ -100,7 +105,7 @@ public static class PreferenceFiles
             if (isBatch && string.IsNullOrWhiteSpace(prompt[^1].Content))
                 report.Note("the prompt is an empty text, which the model answers as it stands", row.Place);
             prompt = forGraders ? GraderRows.Attach(prompt, row, Revisions.Latest, report) : prompt;
-            return new PromptRow(prompt, row.Original!.Value) { Shape = row.Shape };
+            return new PromptRow(prompt, row.Original!.Value) { Shape = row.Shape, Place = row.Place };
         }
     }
 
@@ -151,6 +156,18 @@ public static class PreferenceFiles
                 .Select(pair => layouts.KeepsRows
                     ? pair with { Prompt = GraderRows.Attach(pair.Prompt, row, layouts.Revision, report) } : pair)];
             return (pairs, pairs.Count > 0 ? null : made.Select(m => m.Skipped).FirstOrDefault() ?? "no responses to compare");
+        });
+
+    /// <summary>Reads single answers in the known layouts.</summary>
+    internal static IEnumerable<PromptRow> StreamExamples(string path, DataReport report, double maxMalformed) =>
+        Read<PromptRow>(path, report, maxMalformed, RowLayouts.Known with { KeepsRows = true }, (comparisons, row) =>
+        {
+            var made = comparisons.Select(comparison => comparison.Pairs(Draws(0, row.CleanNumber))).ToList();
+            List<PromptRow> rows = [.. made.SelectMany(each => each.Pairs).Select(pair => pair.ChosenCalls is null
+                ? new PromptRow(GraderRows.Attach(pair.Prompt, row, Revisions.Latest, report), row.Original!.Value)
+                { Given = pair.Chosen.Trim() is [_, ..] answer ? answer : null, Place = row.Place }
+                : throw new KeyNotFoundException("the answer calls a tool, which only 'train sft-lora' teaches"))];
+            return (rows, rows.Count > 0 ? null : made.Select(each => each.Skipped).FirstOrDefault() ?? "no answer");
         });
 
     /// <summary>Reads rows of JSON or JSON Lines in a custom layout. Every row must be valid.</summary>

@@ -47,6 +47,10 @@ public sealed record RunResult
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Drift { get; init; }
 
+    /// <summary>Null unless the run has learned a task from examples.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public TaskResult? Task { get; init; }
+
     /// <summary>The run's health indicators.</summary>
     public IReadOnlyList<HealthValue> Health { get; init; } = [];
 

@@ -16,6 +16,9 @@ public sealed record Grade(IReadOnlyList<double> Values)
     /// <summary>How well the completion fits its prompt, if a probe read it.</summary>
     internal double? Relevance { get; init; }
 
+    /// <summary>What speaks against the completion, if its judge can tell.</summary>
+    internal string? Remark { get; init; }
+
     /// <summary>Whether no grader scored the completion, so that its value only stands in for a score.</summary>
     public bool IsMissing { get; init; }
 
@@ -29,7 +32,9 @@ public sealed record Grade(IReadOnlyList<double> Values)
         if (Values.Count != other.Values.Count || !Values.Concat(other.Values).All(double.IsFinite))
             throw new ArgumentException("a judge must give every completion the same number of finite grades, but gave "
                 + $"[{string.Join(", ", Values)}] and [{string.Join(", ", other.Values)}]");
-        var verdict = Verdict.Of([.. Values.Select((own, i) => Judgment(Principles.ElementAtOrDefault(i), own, other.Values[i]))]);
+        var verdict = Verdict.Of([.. Values
+            .Select((own, i) => Judgment(Principles.ElementAtOrDefault(i), own, other.Values[i]))
+            .Select(judgment => judgment with { RemarkFirst = Remark, RemarkSecond = other.Remark })]);
         return verdict with { LogProbFirst = LogProb, LogProbSecond = other.LogProb };
     }
 

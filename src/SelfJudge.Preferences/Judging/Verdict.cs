@@ -19,6 +19,14 @@ public sealed record TemplateJudgment(string? Principle, JudgeProbabilities Forw
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public double? GradeSecond { get; init; }
 
+    /// <summary>What speaks against response 1, if the judge can tell.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? RemarkFirst { get; init; }
+
+    /// <summary>The same for response 2.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? RemarkSecond { get; init; }
+
     /// <summary>½ [p_A(y1, y2) + p_B(y2, y1)], section 3.1: the mean likelihood of the token that names response 1.</summary>
     public double ScoreFirst => (Forward.A + Swapped.B) / 2;
 

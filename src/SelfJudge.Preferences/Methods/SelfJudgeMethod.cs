@@ -16,7 +16,7 @@ internal static class SelfJudgeMethod
         Keys =
         [
             "prompts", "samples", "triplets", "prior", "labels", "loss", "judge", "max_staleness", "stop_on_alarm",
-            "stop_on_drift", "branch", "optimizer.shards", "teacher", "kl",
+            "stop_on_drift", "branch", "optimizer.shards", "teacher", "kl", "replay",
         ],
         PairsOfPrompt = stage => TripletSelection.MostOf(stage.Triplets, stage.Samples),
         FurtherPairsOfPrompt = stage => TripletSelection.MostUnjudged(stage.Triplets, stage.Samples),

@@ -74,10 +74,14 @@ public sealed record StageRecipe
         + "continue from a random place within this share of it; 0 samples all independently.", AtLeast = 0, AtMost = 1)]
     public double Branch { get; init; }
 
+    [Setting("Examples that each step learns again, so that the model keeps their manner.", AtLeast = 0, AtMost = 1024)]
+    public int Replay { get; init; }
+
     [Setting("Which pairs of a bracket are learned. final: the last match, as in the paper. all-matches: every match. "
         + "champion-against-losers: the champion against each sample it beat. first-loser: the champion against a random first-round "
         + "loser. all-first-losers: the champion against each of them. best-against-worst: the champion against the weakest "
-        + "sample. Pairs that never met are judged too, and are dropped unless the champion wins.")]
+        + "sample. best-against-first: against the first sample, or the weakest if the first is as good. "
+        + "Pairs that never met are judged too, and are dropped unless the champion wins.")]
     public TripletPattern Triplets { get; init; } = TripletPattern.Final;
 
     [Setting("Adds the likelihood of samples to the judge's verdicts or to rewards.")]

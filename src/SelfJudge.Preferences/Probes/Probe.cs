@@ -3,6 +3,7 @@ using System.Text.Json.Serialization;
 using SelfJudge.Preferences.Judging;
 using SelfJudge.Preferences.Serialization;
 using SelfJudge.Preferences.Statistics;
+using SelfJudge.Preferences.Templates;
 
 namespace SelfJudge.Preferences.Probes;
 
@@ -29,8 +30,10 @@ internal sealed record RelevanceHead(ProbeHead Head, double LikelihoodSpread)
 internal sealed record ReaderSample(string Prompt, string Answer);
 
 /// <summary>A judge that consists of linear heads on the hidden states of a frozen model, its reader.</summary>
-internal sealed record Probe
+internal sealed record Probe : IJudgeWeights
 {
+    JudgeForm IJudgeWeights.Form => JudgeForm.Probe;
+
     public const double UsualRelevance = 0.8;
 
     // Labels that teach nothing give a head near zero. Relevance then decides.

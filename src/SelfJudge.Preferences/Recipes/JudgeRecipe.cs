@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using SelfJudge.Preferences.Faithfulness;
 using SelfJudge.Preferences.Settings;
 using SelfJudge.Preferences.Templates;
 
@@ -12,11 +13,15 @@ public sealed record JudgeRecipe
 
     [Setting("pairwise: the model reads two responses in both orders and names the better one, as in the paper. pointwise: it grades each "
         + "response by itself. Built-in templates have both forms. probe: linear heads on the frozen model's hidden states score each "
-        + "response. The default is the form of the templates, or the one that the model was taught.")]
+        + "response. faithfulness: in a run with a task, each response is checked against its record. "
+        + "The default is the form of the templates, or the one that the model was taught.")]
     public JudgeForm? Form { get; init; }
 
     [Setting("The settings of the form probe.")]
     public ProbeRecipe Probe { get; init; } = new();
+
+    [Setting("The settings of the form faithfulness.")]
+    public FaithfulnessRecipe Faithfulness { get; init; } = new();
 
     /// <summary>The names of templates in this recipe's form.</summary>
     internal IReadOnlyList<string> InForm(IReadOnlyList<string> templates) =>

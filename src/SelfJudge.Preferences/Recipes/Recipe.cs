@@ -1,6 +1,7 @@
 using SelfJudge.Preferences.Methods;
 using SelfJudge.Preferences.Sampling;
 using SelfJudge.Preferences.Settings;
+using SelfJudge.Preferences.Tasks;
 using SelfJudge.Preferences.Templates;
 
 namespace SelfJudge.Preferences.Recipes;
@@ -27,6 +28,9 @@ public sealed record Recipe
 
     [Setting("Where prompts and preference pairs come from.")]
     public DataRecipe Data { get; init; } = new();
+
+    [Setting("The job that the run learns from examples. 'align' writes this key.")]
+    public TaskRecipe? Task { get; init; }
 
     [Setting("The model that the first stages start from.")]
     public ModelRecipe Model { get; init; } = new();
@@ -97,7 +101,8 @@ public sealed record Recipe
     public Recipe Completed()
     {
         var isOnFiles = Data.WorldPairs == 0;
-        var evaluation = Evaluation ?? (isOnFiles && Data.HasPairs && Stages.Any(s => s.IsEvaluated) ? new EvaluationRecipe() : null);
+        var isCompared = isOnFiles && Data.HasPairs && Task is null && Stages.Any(s => s.IsEvaluated);
+        var evaluation = Evaluation ?? (isCompared ? new EvaluationRecipe() : null);
         var usual = isOnFiles && Stages.All(s => s.Name != EvaluationRecipe.Sft) ? EvaluationRecipe.Start : EvaluationRecipe.Sft;
         return this with
         {
@@ -112,7 +117,7 @@ public sealed record Recipe
     public JudgeForm FormOf(StageRecipe stage) => JudgeTemplate.ByName(TemplatesOf(stage)[0]).Form;
 
     /// <summary>The share of a stage's judge pairs that get a synthetic negative.</summary>
-    public double NegativesOf(StageRecipe stage) => NegativesOf(stage, () => FormOf(stage) == JudgeForm.Pointwise);
+    public double NegativesOf(StageRecipe stage) => NegativesOf(stage, () => FormOf(stage).GivesScores());
 
     internal double NegativesOf(StageRecipe stage, Func<bool> isPointwise) =>
         stage.Negatives ?? (Rules.AddsSyntheticNegatives || isPointwise() ? StageRecipe.UsualNegatives : 0);
@@ -169,6 +174,12 @@ public sealed record Recipe
     /// <summary>Whether the run's probe judges a stage's samples.</summary>
     internal bool IsProbed(StageRecipe stage) => stage.Spec.IsRollout && ProbeReader is { } reader && JudgeOf(stage) == reader;
 
+    /// <summary>The form that is fitted on top of a stage's judge; null if that judges by itself.</summary>
+    internal JudgeForm? FittedFormOf(StageRecipe stage) =>
+        IsProbed(stage) || ChecksFaithfulness && stage.Spec.IsRollout && JudgeOf(stage).IsOwn ? Judge.Form : null;
+
+    internal bool ChecksFaithfulness => Judge.Form == JudgeForm.Faithfulness;
+
     /// <summary>Whether a stage's model, or one that it descends from, was taught to judge.</summary>
     internal bool IsTaught(StageRecipe stage) => stage.Spec.TeachesJudging || StartOf(stage) is { } start && IsTaught(start);
 
@@ -181,7 +192,7 @@ public sealed record Recipe
         stage.Kl ?? (stage.Spec.Keys.Contains("kl") && IsProbed(stage) && !stage.HasOwnLoss ? UsualKl : null);
 
     /// <summary>Whether a stage measures how much its samples depend on their prompts.</summary>
-    internal bool WatchesRelevance(StageRecipe stage) => Rules.WatchesRelevance && StopsOnDrift(stage);
+    internal bool WatchesRelevance(StageRecipe stage) => Rules.WatchesRelevance && StopsOnDrift(stage) && Task is null;
 
     /// <summary>The graders that teach a stage; null if it has no teacher, or the teacher is a person or not a grader.</summary>
     public GraderSum? TeacherOf(StageRecipe stage) => stage.Teacher is not { IsPerson: false, Grader: var named } ? null

@@ -19,7 +19,7 @@ internal static class RecipeChecks
     {
         var data = recipe.Data;
         yield return (!isNew || FolderName.FindProblem(recipe.Name) is null, "name", $"{FolderName.FindProblem(recipe.Name)}");
-        foreach (var check in ContinuationChecks.Of(recipe))
+        foreach (var check in ContinuationChecks.Of(recipe).Concat(TaskChecks.Of(recipe)))
             yield return check;
         yield return (HasPrompts(recipe), "data",
             "give world_pairs, or a file of pairs or prompts");

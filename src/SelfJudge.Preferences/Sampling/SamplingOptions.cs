@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using SelfJudge.Preferences.Settings;
 
 namespace SelfJudge.Preferences.Sampling;
@@ -18,6 +19,13 @@ public sealed record SamplingOptions(
     {
     }
 
+    [Setting("Draw a prompt's first sample greedily, and only the others at the temperature.")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool GreedyFirst { get; init; }
+
+    /// <summary>The options of one of a prompt's samples, counted from 0.</summary>
+    internal SamplingOptions OfSample(int index) => GreedyFirst && index == 0 ? this with { Temperature = 0 } : this;
+
     /// <summary>Describes the first invalid option; null if all are valid.</summary>
     public string? Problem() => SettingKeys.FindProblem(this);
 
@@ -25,6 +33,7 @@ public sealed record SamplingOptions(
     public SamplingOptions With(SamplingOverrides overrides) => this with
     {
         Temperature = overrides.Temperature ?? Temperature,
+        GreedyFirst = overrides.GreedyFirst ?? (GreedyFirst && overrides.Temperature is null),
         TopP = overrides.TopP ?? TopP,
         TopK = overrides.TopK ?? TopK,
         MaxNewTokens = overrides.MaxNewTokens ?? MaxNewTokens,
@@ -38,4 +47,7 @@ public sealed record SamplingOverrides
     public double? TopP { get; init; }
     public int? TopK { get; init; }
     public int? MaxNewTokens { get; init; }
+
+    /// <summary>If this is null, a given <see cref="Temperature"/> applies to the first sample too.</summary>
+    public bool? GreedyFirst { get; init; }
 }

@@ -11,6 +11,9 @@ public enum JudgeForm
 
     /// <summary>Linear heads on its hidden states score one response. The model itself is not trained for this.</summary>
     Probe,
+
+    /// <summary>It checks one response against its prompt's record, by its likelihood and by counted words.</summary>
+    Faithfulness,
 }
 
 /// <summary>The question that a pointwise judge is asked after a response.</summary>

@@ -47,7 +47,7 @@ public static class PointwiseTemplates
     public static string? FindProblem(IReadOnlyList<string> names, JudgeForm? form)
     {
         // A probe has no template. A model that is taught beside it grades.
-        form = form == JudgeForm.Probe ? JudgeForm.Pointwise : form;
+        form = form?.HasTemplate() == false ? JudgeForm.Pointwise : form;
         var forms = names.Select(name => JudgeTemplate.ByName(name).Form).ToList();
         var other = forms.FindIndex(f => f != (form ?? forms[0]));
         if (other < 0)
@@ -58,7 +58,7 @@ public static class PointwiseTemplates
                 + "pointwise if it has the key question, and pairwise if it has the key text"
             : $"{found}, but {names[0]} is {Word(forms[0])}: templates that vote together must have the same form";
 
-        static string Word(JudgeForm form) => form == JudgeForm.Pointwise ? "pointwise" : "pairwise";
+        static string Word(JudgeForm form) => form.Name();
     }
 
     /// <summary>The template of a file that has the key <c>question</c>; null for any other file.</summary>

@@ -23,6 +23,9 @@ public enum TripletPattern
 
     /// <summary>The champion against the weakest completion. With a pointwise judge, that is the one with the lowest grade.</summary>
     BestAgainstWorst,
+
+    /// <summary>The champion against the first completion, or against the weakest if the first is as good.</summary>
+    BestAgainstFirst,
 }
 
 /// <summary>One preference that a bracket yields.</summary>
@@ -38,6 +41,7 @@ public static class TripletSelection
     public static int MostOf(TripletPattern pattern, int completions) => pattern switch
     {
         TripletPattern.Final or TripletPattern.FirstLoser or TripletPattern.BestAgainstWorst => 1,
+        TripletPattern.BestAgainstFirst => 1,
         TripletPattern.AllMatches => completions - 1,
         TripletPattern.AllFirstLosers => completions / 2,
         _ => (int)Math.Ceiling(Math.Log2(completions)),
@@ -51,6 +55,7 @@ public static class TripletSelection
         return pattern switch
         {
             TripletPattern.FirstLoser or TripletPattern.BestAgainstWorst => Math.Min(1, all),
+            TripletPattern.BestAgainstFirst => Math.Min(1, all),
             TripletPattern.AllFirstLosers => all,
             _ => 0,
         };
@@ -91,23 +96,28 @@ public static class TripletSelection
     };
 
     private static bool PicksOpponents(TripletPattern pattern) =>
-        pattern is TripletPattern.FirstLoser or TripletPattern.AllFirstLosers or TripletPattern.BestAgainstWorst;
+        pattern is TripletPattern.FirstLoser or TripletPattern.AllFirstLosers or TripletPattern.BestAgainstWorst
+            or TripletPattern.BestAgainstFirst;
 
     // Those whom the pattern sets against the champion, whether the bracket did or not.
     private static List<int> Opponents(Bracket bracket, TripletPattern pattern)
     {
         if (!PicksOpponents(pattern))
             return [];
-        return pattern == TripletPattern.BestAgainstWorst ? Weakest(bracket) : FirstLosers(bracket, pattern);
+        if (pattern is TripletPattern.FirstLoser or TripletPattern.AllFirstLosers)
+            return FirstLosers(bracket, pattern);
+        var behind = BehindChampion(bracket);
+        return pattern == TripletPattern.BestAgainstFirst && behind[0] > 0 ? [0]
+            : behind.Max() > 0 ? [Array.IndexOf(behind, behind.Max())] : [];
     }
 
     // Each loser lies below its winner by the log-odds of their match. Under the Bradley-Terry model these gaps add up along the bracket.
-    private static List<int> Weakest(Bracket bracket)
+    private static double[] BehindChampion(Bracket bracket)
     {
         var behind = new double[bracket.Seeding.Count];
         foreach (var match in bracket.Matches.Reverse())
             behind[match.Loser] = behind[match.Winner] + (match.Verdict.Winner == 0 ? 0 : Gap(match.Verdict));
-        return behind.Max() > 0 ? [Array.IndexOf(behind, behind.Max())] : [];
+        return behind;
 
         // Votes can decide a match whose mean scores are equal. Its loser has still lost.
         static double Gap(Verdict verdict) => Math.Abs(verdict.LogOdds + verdict.Prior) is > 0 and var gap ? gap : double.Epsilon;

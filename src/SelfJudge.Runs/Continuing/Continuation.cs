@@ -48,7 +48,8 @@ internal sealed class Continuation(RunFolder run)
 
     /// <summary>Whether a run leaves a policy, and a judge from which it could learn more.</summary>
     public static bool CanFollow(Recipe recipe) => recipe.Stages[^1] is { Spec.IsPolicy: true } last
-        && (last.Spec.IsRollout || recipe.ProbeReader is not null || recipe.IsTaught(last));
+        && (last.Spec.IsRollout || recipe.ProbeReader is not null || recipe.IsTaught(last)
+        || recipe.ChecksFaithfulness);
 
     /// <summary>The next run, without its data and evaluation.</summary>
     /// <param name="needsWinner">Whether every prompt must play a tournament.</param>
@@ -119,6 +120,7 @@ internal sealed class Continuation(RunFolder run)
     {
         _ when next.IsProbed(next.Stages[0]) => ProbeFile.Find(run.Path)?.Preference is { Pairs: var pairs }
             ? $"its probe, with {pairs:N0} labelled pairs" : "its probe",
+        JudgeRef.Stage { Of: var stage } when next.ChecksFaithfulness => $"faithfulness, with the frozen {stage}",
         JudgeRef.Stage { Of: var stage } => $"the frozen model of {stage}",
         JudgeRef.Start => "the frozen original model",
         var other => other.Called,
@@ -126,6 +128,8 @@ internal sealed class Continuation(RunFolder run)
 
     private StageRecipe NextStage(bool needsWinner)
     {
+        if (!Last.Spec.IsRollout && Earlier.Task is not null)
+            return TaskStages.SelfJudge(Last) with { From = Policy };
         if (!Last.Spec.IsRollout)
             return Usual with { From = Policy, Adapter = Earlier.AdapterOf(Last) is null ? Usual.Adapter : null };
         var stage = Last.Method == Usual.Method || Last.Spec.Loss == MethodLoss.Grpo && !needsWinner ? Last
@@ -137,6 +141,9 @@ internal sealed class Continuation(RunFolder run)
                 Reward = null,
                 Samples = Math.Max(2, Last.Samples),
             };
+        // Later batches of a task only refine what the first has learned.
+        if (Earlier.Task is not null && Earlier.Continues?.Policy is var start && (start is null || start == Last.From))
+            stage = stage with { LearningRate = stage.LearningRate / 2 };
         // The control of the distance sets the pace, and a line of runs has no last step to decay to.
         if (Earlier.KlOf(Last) is { } kl)
             stage = stage with { Kl = kl, Schedule = DecayShape.Constant, Warmup = 0 };

@@ -1,5 +1,6 @@
 using SelfJudge.Preferences.Data;
 using SelfJudge.Preferences.Data.Examples;
+using SelfJudge.Preferences.Data.Tasks;
 using SelfJudge.Preferences.Methods;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Preferences.Templates;
@@ -17,6 +18,8 @@ internal static class Inheritance
     /// <summary>Records a run's prompts after its last step. Its data may change before it is continued.</summary>
     public static void Record(RunFolder run, Recipe recipe, TrainingData data)
     {
+        if (data is ExampleData task)
+            TaskLogs.Write(run, task.Examples);
         if (recipe.Data.WorldPairs == 0 && Continuation.CanFollow(recipe))
             JsonLines.Write(run.UsedPrompts, [OfData(run, recipe, data)], JsonLines.Json);
     }

@@ -35,6 +35,9 @@ internal sealed class Takeover(RunFolder folder, Recipe recipe)
             if (JudgeLabels.Find(run, earlier) is { } pairs)
                 ProbePairs.Write(folder, pairs);
         }
+        if (recipe.Task is not null)
+            TaskLogs.Write(folder, TaskLogs.ReadExamples(run) is [_, ..] examples ? examples
+                : throw new RunFolderException($"this run needs the examples in {run.Examples}: put that file back"));
         if (recipe.Rules.InheritsHistory)
             Inheritance.After(run, earlier).Write(folder);
         var line = Lineage.Find(run);

@@ -34,6 +34,11 @@ internal sealed class RunOutcome(Recipe recipe, RunFolder folder, IReadOnlyList<
     public required EvaluationJudgeResult? EvaluationJudge { get; init; }
     public required BracketResult? Bracket { get; init; }
 
+    public TaskResult? OfTask { get; init; }
+
+    /// <summary>Null if the win rates are to decide.</summary>
+    public HandoverResult? Chosen { get; init; }
+
     /// <summary>Writes the answers, the report, and last the result, which marks the run as completed.</summary>
     public async Task Write(double seconds)
     {
@@ -41,7 +46,7 @@ internal sealed class RunOutcome(Recipe recipe, RunFolder folder, IReadOnlyList<
         var result = await Result(seconds, metrics);
         if (recipe.Control is not null)
         {
-            result = result with { Handover = new Handover(recipe, result, metrics).Decide() };
+            result = result with { Handover = Chosen ?? new Handover(recipe, result, metrics).Decide() };
             HandedOverModel.Write(folder, recipe, result.Handover.Model);
         }
         if (Answers.Count > 0)
@@ -96,6 +101,7 @@ internal sealed class RunOutcome(Recipe recipe, RunFolder folder, IReadOnlyList<
             Interruptions = [.. InterruptionLog.Read(folder)],
             Hosts = [.. HostLog.Read(folder)],
             Policies = Policies,
+            Task = OfTask,
             EvaluationJudge = EvaluationJudge,
             SelfRejection = SelfRejection,
             Triplets = triplets,
@@ -103,7 +109,7 @@ internal sealed class RunOutcome(Recipe recipe, RunFolder folder, IReadOnlyList<
                 .Select(i => new ExampleResult(Prompts[i][^1].Content, [.. Scores.Select(s => s.Answer(i))]))],
             Bracket = Bracket,
             SampledTriplets = await SampledTriplets(),
-            IsHeldOut = recipe.Evaluation is not null || Prompts.Count == 0,
+            IsHeldOut = recipe.Evaluation is not null || OfTask is not null || Prompts.Count == 0,
             Recipe = RecipeFile.Render(recipe),
             Environment = new EnvironmentResult(string.Join(", ", stages.Select(s => s.Device).Distinct()), stages.Max(s => s.Workers),
                 RuntimeInformation.FrameworkDescription, SelfJudgeCluster.Version),

@@ -48,6 +48,12 @@ public sealed record RunFolder(string Path)
 
     /// <summary>How well the probe agreed with a person after each pick.</summary>
     internal string LabelFits => In("label-fits.jsonl");
+    /// <summary>The examples of its task, with those of earlier runs.</summary>
+    internal string Examples => In("examples.jsonl");
+
+    /// <summary>The rows of its sheet, with the final model's answers to the blank ones.</summary>
+    internal string Filled => In("filled.jsonl");
+
     /// <summary>A learning batch's prompts.</summary>
     internal string BatchPrompts => In("batch-prompts.jsonl");
 

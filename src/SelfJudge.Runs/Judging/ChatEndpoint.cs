@@ -38,7 +38,7 @@ public sealed class ChatEndpoint : DelegatingChatClient
     internal static ChatJudge Judge(JudgeEndpoint endpoint, GraderScoreLog? log)
     {
         List<JudgeTemplate> templates = [.. endpoint.Templates.Select(JudgeTemplate.ByName)];
-        if (templates.Find(t => t.Form == JudgeForm.Pointwise) is { } pointwise)
+        if (templates.Find(t => t.Form.GivesScores()) is { } pointwise)
             throw new ChatEndpointException($"the judge at {endpoint.Address} compares pairs, and the template {pointwise.Name} is "
                 + "pointwise: name a pairwise one");
         var chat = Open(endpoint);

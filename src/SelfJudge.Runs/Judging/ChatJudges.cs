@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using SelfJudge.Modeling.Hosting;
+using SelfJudge.Preferences.Faithfulness;
 using SelfJudge.Preferences.Judging;
 using SelfJudge.Preferences.Probes;
 using SelfJudge.Preferences.Recipes;
@@ -70,11 +71,18 @@ public sealed class ChatJudges(IEnumerable<JudgeKind> registered)
             _open[source.Id] = new(() => new PairwiseJudge(ChatEndpoint.Judge(endpoint, new GraderScoreLog(file))));
     }
 
-    /// <summary>The judge of an id: one of a kind, or else the host's model with a probe, its reward head or these templates.</summary>
-    internal IJudge Of(string id, IModelHost host, IReadOnlyList<string> templates, Probe? weights = null) => FindExternal(id)
-        ?? (weights is not null ? new ProbeJudge(new ProbeReader(host, id), weights)
-            : host.DescriptionOf(id).HasScalarHead ? new RewardJudge(host, id)
-            : HostJudge.Of(host, id, [.. templates.Select(JudgeTemplate.ByName)]));
+    /// <summary>
+    /// The judge of an id: one of a kind, or else the host's model with fitted weights, its reward head or these
+    /// templates.
+    /// </summary>
+    internal IJudge Of(string id, IModelHost host, IReadOnlyList<string> templates, IJudgeWeights? weights = null) =>
+        FindExternal(id) ?? weights switch
+        {
+            Probe probe => new ProbeJudge(new ProbeReader(host, id), probe),
+            FaithfulnessScore score => new FaithfulnessJudge(host, id, score),
+            _ when host.DescriptionOf(id).HasScalarHead => new RewardJudge(host, id),
+            _ => HostJudge.Of(host, id, [.. templates.Select(JudgeTemplate.ByName)]),
+        };
 
     /// <summary>Null where the id is that of a model. A judge whose id says all about it is opened when it is first asked.</summary>
     internal IJudge? FindExternal(string id)

@@ -14,7 +14,7 @@ public static class TaughtForms
     public static Recipe Adopt(Recipe recipe)
     {
         if (recipe.Judge.Form is not null || recipe.Model.Path is not { } model || JudgeCard.Read(model) is not { } taught
-            || FormOf(recipe.Judge.Templates) == JudgeForm.Pointwise)
+            || FormOf(recipe.Judge.Templates).GivesScores())
             return recipe;
         return (recipe with { Judge = recipe.Judge with { Form = JudgeForm.Pointwise, Templates = taught } }).Completed();
     }
@@ -25,7 +25,7 @@ public static class TaughtForms
         foreach (var together in recipe.Stages.Select(recipe.TemplatesOf).Prepend(recipe.Judge.Templates))
             if (PointwiseTemplates.FindProblem(together, recipe.Judge.Form) is { } problem)
                 throw new RecipeException($"judge.templates: {problem}");
-        if (recipe.Stages.FirstOrDefault(s => s.Teacher is not null && recipe.FormOf(s) != JudgeForm.Pointwise) is { } pairwise)
+        if (recipe.Stages.FirstOrDefault(s => s.Teacher is not null && !recipe.FormOf(s).GivesScores()) is { } pairwise)
             throw new RecipeException($"stage {pairwise.Name}: a teacher teaches a judge that grades: set judge.form=pointwise");
         foreach (var stage in recipe.Stages.Where(s => s.Kl is not null && OnlyCompares(recipe, s)))
             if (JudgeNeeds.FindProblem(stage, recipe.JudgeOf(stage), JudgeAbilities.All & ~JudgeAbilities.Scores)
@@ -59,7 +59,7 @@ public static class TaughtForms
     }
 
     /// <summary>Whether a stage's judge is a model that compares pairs, and so gives no scores.</summary>
-    internal static bool OnlyCompares(Recipe recipe, StageRecipe stage) => recipe.FormOf(stage) == JudgeForm.Pairwise
+    internal static bool OnlyCompares(Recipe recipe, StageRecipe stage) => !recipe.FormOf(stage).GivesScores()
         && recipe.JudgeOf(stage) is { Kind: null } judge && !IsRewardModel(recipe, judge);
 
     private static bool IsRewardModel(Recipe recipe, JudgeRef judge) => judge switch
@@ -73,7 +73,8 @@ public static class TaughtForms
     private static List<string> Pairwise(IReadOnlyList<string> named)
     {
         List<string> pairwise = [.. named.Select(name => PointwiseTemplates.InForm(name, JudgeForm.Pairwise))];
-        return pairwise.TrueForAll(name => FormOf([name]) == JudgeForm.Pairwise) ? pairwise : [JudgeTemplate.UltraFeedback.Name];
+        return pairwise.TrueForAll(name => !FormOf([name]).GivesScores()) ? pairwise
+            : [JudgeTemplate.UltraFeedback.Name];
     }
 
     // Null where it is not known.

@@ -16,6 +16,14 @@ public sealed record ShownSample(string Text, ulong Seed, long PolicyVersion);
 public sealed record BracketRow(long RunStep, string Stage, int Step, int PromptIndex, IReadOnlyList<TurnColumns> Prompt,
     IReadOnlyList<ShownSample> Samples, Bracket? Bracket)
 {
+    /// <summary>What the judge held against a sample or against one with the same text; null if nothing.</summary>
+    internal string? RemarkOn(int sample) => (
+        from match in Bracket?.Matches.Concat(Bracket.Further) ?? []
+        from judgment in match.Verdict.Judgments
+        from side in new[] { (match.First, judgment.RemarkFirst), (match.Second, judgment.RemarkSecond) }
+        where Samples[side.Item1].Text == Samples[sample].Text
+        select side.Item2).FirstOrDefault();
+
     internal static BracketRow Of(long runStep, string stage, int step, int index, IEnumerable<Turn> prompt, ShownPrompt shown) =>
         new(runStep, stage, step, index, TurnColumns.Of(prompt),
             [.. shown.Completions.Select(c => new ShownSample(c.Text, c.Seed, c.PolicyVersion))], shown.Bracket);

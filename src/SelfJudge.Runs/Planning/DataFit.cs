@@ -112,7 +112,7 @@ public static class DataFit
             if (lengths.Truncated > 0)
                 notes.Add(new FitNote($"{Share(lengths.Truncated, lengths.Count)} of the judge prompts of {template.Name}{of} do not fit "
                     + $"into {lengths.Maximum:N0} tokens and lose text: of the context {lengths.Cut.Context:N0}, "
-                    + (template.Form == JudgeForm.Pointwise ? $"of the response {lengths.Cut.ResponseA:N0}"
+                    + (template.Form.GivesScores() ? $"of the response {lengths.Cut.ResponseA:N0}"
                         : $"of response A {lengths.Cut.ResponseA:N0}, of response B {lengths.Cut.ResponseB:N0}"),
                     lengths.Truncated > WarnAbove * lengths.Count));
         }

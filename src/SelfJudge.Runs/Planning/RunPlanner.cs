@@ -206,7 +206,7 @@ public sealed class RunPlanner(Recipe recipe, TrainingData? data, PlanTarget tar
         var prompts = longest.Prompts();
         var templates = recipe.TemplatesOf(stage).Select(JudgeTemplate.ByName);
         // A judge against a blank response sees one answer; a reward model sees no template, and not more than that.
-        var answers = stage.Spec.IsRewarded || recipe.FormOf(stage) == JudgeForm.Pointwise ? 1 : 2;
+        var answers = stage.Spec.IsRewarded || recipe.FormOf(stage).GivesScores() ? 1 : 2;
         var judged = recipe.JudgeOf(stage).Kind is not null ? [] : prompts.SelectMany(p => templates.SelectMany(t =>
             Enumerable.Repeat(Math.Min(MaxLength, encoder.EncodeJudge(t, t.Context(p), "", "").Ids.Length
                 + answers * recipe.Sampling.MaxNewTokens), Readings(stage)))).ToList();
@@ -249,7 +249,7 @@ public sealed class RunPlanner(Recipe recipe, TrainingData? data, PlanTarget tar
 
     // Of one prompt and template: each sample once, or each comparison in both orders.
     private int Readings(StageRecipe stage) =>
-        recipe.FormOf(stage) == JudgeForm.Pointwise ? stage.Samples : 2 * stage.Spec.ComparisonsOfPrompt(stage);
+        recipe.FormOf(stage).GivesScores() ? stage.Samples : 2 * stage.Spec.ComparisonsOfPrompt(stage);
 
     private StageLoad Load(StageRecipe stage) => new()
     {

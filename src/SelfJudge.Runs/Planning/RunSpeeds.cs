@@ -54,17 +54,20 @@ public sealed record RunSpeeds(IReadOnlyDictionary<string, double> Steps, double
 
         private readonly PromptEncoder _encoder = host.EncoderOf(model);
         private readonly IReadOnlyList<PreferenceExample> _pairs = data.Pairs.Count > 0
-            ? HeldOutSample.Of(data.Pairs, PairsLookedAt, recipe.Seed) : StandIns(recipe, data);
+            ? HeldOutSample.Of(data.Pairs, PairsLookedAt, recipe.Seed)
+            : recipe.Task is null ? StandIns(recipe, data)
+            : [.. data.Answers.Take(PairsLookedAt).Select(example => example with { Rejected = example.Chosen })];
 
         private List<PreferencePair> Encoded => field ??= [.. _pairs.Select(pair => ExampleBuilder.Pair(_encoder, pair))];
 
         public async Task<RunSpeeds> Measure()
         {
             var limit = recipe.Sampling.MaxNewTokens;
-            var isSampled = recipe.Rules.PlansByOwnAnswers || recipe.ProbeReader is not null;
+            var isSampled = recipe.Task is null && recipe.Rules.PlansByOwnAnswers || recipe.ProbeReader is not null;
             var hasOnlyLabels = recipe is { Rules.ReviewsProbe: true, Judge.Probe: { Relevance: 0, Likelihood: null or 0 } }
                 && data.Pairs.Count > 0;
-            var fitsRelevance = recipe.ProbeReader is null ? recipe.Rules.WatchesRelevance : !hasOnlyLabels;
+            var fitsRelevance = recipe.ProbeReader is null ? recipe.Rules.WatchesRelevance && recipe.Task is null
+                : !hasOnlyLabels;
             var answer = isSampled ? await OwnLength() : Encoded.Average(p => Math.Min(p.Chosen.Length, limit));
             var prompt = Enumerable.Range(0, PairsLookedAt).Average(n => _encoder.EncodePrompt(data.Prompt(n), limit).Length);
             var read = await Reading(recipe.Stages[^1]);
@@ -79,7 +82,7 @@ public sealed record RunSpeeds(IReadOnlyDictionary<string, double> Steps, double
             }
             foreach (var stage in recipe.Stages.Where(s => s.Spec.IsRollout))
             {
-                var judged = recipe.FormOf(stage) == JudgeForm.Pointwise ? prompt + stage.Samples * answer
+                var judged = recipe.FormOf(stage).GivesScores() ? prompt + stage.Samples * answer
                     : stage.Spec.ComparisonsOfPrompt(stage) * (prompt + 2 * answer);
                 judged *= recipe.IsProbed(stage) && recipe.JudgeOf(stage) is JudgeRef.Folder ? 1 + ReaderCost() : 1;
                 var learned = (recipe.KlOf(stage) is null ? PromptsWithPairs : 1)

@@ -17,6 +17,8 @@ public sealed record Headline(string? Outcome, string? Judge, bool IsJudgeDoubtf
 
     public static Headline Of(RunResult result)
     {
+        if (result.Task is { } task)
+            return new($"{result.Drift} {task.Conclusion}".Trim(), null, false) { Remedy = result.Handover?.Remedy };
         if (result is { Handover: null, Teaching: { Accuracy: null } tied } && RunHealth.HasLearnedNothing(result, tied.Stage))
             return new Headline($"{tied.Stage} trained nothing.", JudgeOf(tied, result), IsJudgeDoubtful: true);
         var check = result.JudgeChecks.LastOrDefault(c => c.Warning is not null) ?? (result.JudgeChecks is [.., var last] ? last : null);

@@ -20,10 +20,8 @@ internal static class PaperDepartures
             || PointwiseTemplates.BuiltIn.Any(t => recipe.TemplatesOf(stage).Contains(t.Name));
         if (recipe.KlOf(stage) is { } kl)
             departures.Add($"its update comes to rest {kl} nats from the reference");
-        if (recipe.IsProbed(stage))
-            departures.Insert(0, "a probe on hidden states scores one response at a time, where the paper's judge compares two");
-        else if (isPointwise)
-            departures.Insert(0, "its judge grades one response at a time, where the paper's compares two");
+        if ((recipe.FittedFormOf(stage) ?? (isPointwise ? JudgeForm.Pointwise : default)).Departure() is { } departure)
+            departures.Insert(0, departure);
         if (spec.TeachesJudging && recipe.NegativesOf(stage, () => isPointwise) > 0)
             departures.Add("it also learns to reject synthetic answers such as echoes of the prompt");
         return departures.Count > 0 ? $"departs from the paper's plain form: {string.Join("; ", departures)}."

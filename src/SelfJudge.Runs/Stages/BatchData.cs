@@ -18,7 +18,7 @@ internal sealed class BatchData : TrainingData
     /// <exception cref="DataException">The folder does not have the batch's prompts.</exception>
     public BatchData(RunFolder folder, BatchRecipe batch)
     {
-        _prompts = SpilledRows.Prompts(JsonLines.Read<Line>(folder.BatchPrompts, Json).Where(line => line.Error is null)
+        _prompts = SpilledRows.Prompts(JsonLines.Read<Line>(folder.BatchPrompts, Json).Where(line => line.IsAsked)
             .Select(IReadOnlyList<Turn> (line) => [.. line.Turns[..^1], line.Turns[^1] with { Row = line.Row }]));
         if (_prompts.Count != batch.Prompts)
             throw new DataException($"{folder.BatchPrompts} has {_prompts.Count} of the batch's {batch.Prompts} "
@@ -40,9 +40,12 @@ internal sealed class BatchData : TrainingData
     /// <summary>The rows that have a prompt, counted from 1.</summary>
     public static IEnumerable<int> AskedRows(RunFolder folder) =>
         from line in JsonLines.Read<Line>(folder.BatchPrompts, Json).Index()
-        where line.Item.Error is null
+        where line.Item.IsAsked
         select line.Index + 1;
 
     // What training needs of a batch's stored prompt. A row with an error has nothing to answer.
-    private sealed record Line(Turn[] Turns, string? Row = null, string? Error = null);
+    private sealed record Line(Turn[] Turns, string? Row = null, string? Error = null, string? Given = null)
+    {
+        public bool IsAsked => Error is null && Given is null;
+    }
 }

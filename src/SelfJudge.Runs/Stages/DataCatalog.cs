@@ -1,4 +1,5 @@
 using SelfJudge.Preferences.Data;
+using SelfJudge.Preferences.Data.Tasks;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Runs.Folders;
 using SelfJudge.Runs.Logs;
@@ -27,7 +28,8 @@ public sealed class DataCatalog
     public async Task<TrainingData> Get(string run, Recipe recipe)
     {
         var key = await Task.Run(() => KeyOf(recipe));
-        return await Get(run, key, () => WorldGateway.Load(recipe.Data, key.Seed, key.Split, key.Revision, key.WithRows));
+        return await Get(run, key, () => recipe.Task is not null ? new ExampleData(recipe)
+            : WorldGateway.Load(recipe.Data, key.Seed, key.Split, key.Revision, key.WithRows));
     }
 
     /// <summary>The same for a run whose folder may hold a batch's prompts, or its line's history.</summary>
@@ -41,10 +43,14 @@ public sealed class DataCatalog
     }
 
     /// <summary>Reads a run's data without keeping it.</summary>
-    internal static TrainingData Load(Recipe recipe, RunFolder folder) =>
-        recipe.Batch is { } batch ? new BatchData(folder, batch)
-        : WorldGateway.Load(recipe.Data, recipe.Seed, recipe.Evaluation?.Split ?? HeldOutSplit.Test, recipe.Revision,
-            recipe.HasGraders(), RunHistory.Find(folder)?.Prompts);
+    internal static TrainingData Load(Recipe recipe, RunFolder folder) => recipe switch
+    {
+        { Task: null, Batch: { } batch } => new BatchData(folder, batch),
+        { Batch: { } batch } => new ExampleData(recipe, TaskLogs.ReadExamples(folder), new BatchData(folder, batch)),
+        { Task: not null } => new ExampleData(recipe),
+        _ => WorldGateway.Load(recipe.Data, recipe.Seed, recipe.Evaluation?.Split ?? HeldOutSplit.Test, recipe.Revision,
+            recipe.HasGraders(), RunHistory.Find(folder)?.Prompts),
+    };
 
     private async Task<TrainingData> Get(string run, DataKey key, Func<TrainingData> load)
     {
@@ -84,6 +90,8 @@ public sealed class DataCatalog
         var data = recipe.Data;
         IEnumerable<string?> named = [data.Pairs, data.Prompts, data.ExtraAnswers, .. data.Sources.Select(s => s.Path)];
         var files = string.Join('\n', named.OfType<string>().Select(State).Concat(data.Sources.Select(s => $"{s.Path} {s.Weight}")));
+        // A task's data also holds its judge and its decoding.
+        files += recipe.Task is null ? "" : RecipeFile.Render(recipe);
         return new DataKey(data with { Sources = [] }, files, recipe.Seed, recipe.Evaluation?.Split ?? HeldOutSplit.Test, recipe.Revision,
             recipe.HasGraders());
     }

@@ -1,9 +1,11 @@
 using SelfJudge.Abstractions;
 using SelfJudge.Modeling.Checkpoints;
 using SelfJudge.Preferences.Data;
+using SelfJudge.Preferences.Data.Tasks;
 using SelfJudge.Preferences.Methods;
 using SelfJudge.Preferences.Probes;
 using SelfJudge.Preferences.Recipes;
+using SelfJudge.Preferences.Tasks;
 using SelfJudge.Preferences.Templates;
 using SelfJudge.Runs.Judging;
 using SelfJudge.Runs.Logs;
@@ -36,6 +38,8 @@ internal sealed class StageJudge(StageContext context, ChatJudges judges, PhaseM
     private Recipe Recipe => context.Recipe;
     private StageRecipe Stage => context.Stage;
     private bool IsProbe => Recipe.IsProbed(Stage);
+    private TaskCard? Card => (context.Data as ExampleData)?.Card;
+
     private bool IsInherited => Recipe.Continues is not null || Recipe.Judge.Probe.From is not null;
 
     private bool IsRewardModel => source.IsModel && !IsProbe && context.Host.DescriptionOf(Model).HasScalarHead;
@@ -45,12 +49,14 @@ internal sealed class StageJudge(StageContext context, ChatJudges judges, PhaseM
 
     // As a source of rewards, a pointwise model judges against a blank response.
     private bool Grades => IsProbe || Stage.Kl is not null
-        || source.IsModel && !Stage.Spec.IsRewarded && Recipe.FormOf(Stage) == JudgeForm.Pointwise;
+        || source.IsModel && !Stage.Spec.IsRewarded && Recipe.FormOf(Stage).GivesScores();
 
     /// <summary>How the next step's prompts are to ask.</summary>
     public Scoring ScoringAt(StageProgress progress) => new(IsRewardModel ? Scorer.RewardModel : Grades ? Scorer.Grades : Scorer.None)
     {
-        Weights = IsProbe && !progress.IsJudgedByReference ? _learner!.Probe : null,
+        Weights = Recipe.FittedFormOf(Stage) is null || progress.IsJudgedByReference ? null
+            : IsProbe ? _learner!.Probe : Card!.Judge,
+        Steering = ReplySteering.For(Card),
         Guard = _guard,
         IsByReference = progress.IsJudgedByReference,
         MeasuresKl = Recipe.KlOf(Stage) is not null,
@@ -120,7 +126,9 @@ internal sealed class StageJudge(StageContext context, ChatJudges judges, PhaseM
         var isProbed = _learner is not null && !progress.IsJudgedByReference && !Stage.Spec.TeachesJudging;
         if (isProbed)
             ProbeFile.Write(folder, _learner!.Probe);
-        if (!isProbed || Recipe.IsTaught(Stage))
+        if (Card is { } card)
+            TaskFile.Write(folder, card);
+        else if (!isProbed || Recipe.IsTaught(Stage))
             JudgeCard.Write(folder, Recipe.TemplatesOf(Stage));
     }
 

@@ -163,8 +163,7 @@ internal sealed class StageTraining : IAsyncDisposable
         var objective = StepObjectives.Of(Stage, material)
             ?? throw new InvalidOperationException($"stage {Stage.Name}, step {step + 1} has nothing to learn from");
         var report = await Named(_training.StepAsync(objective, rate));
-        var figures = StepFigures.Of(report, rate);
-        return await Commit(figures, TripletCounts.None, [], []);
+        return await Commit(StepFigures.Of(report, rate), TripletCounts.None, [], []);
     }
 
     // A step's material depends only on its number, so the next step's is prepared while the device works on this one.
@@ -204,7 +203,8 @@ internal sealed class StageTraining : IAsyncDisposable
     public TripletStep Prepare(IReadOnlyList<TripletBatch> batches, Lesson? lesson = null)
     {
         var step = TripletStep.Of(Stage, batches, PolicyVersion, Progress.KlCoefficient, lesson, _watch.Distance);
-        return step with { Objective = StepObjectives.AsSampled(step.Objective, Recipe, Stage, Progress.Step) };
+        var objective = _batches.WithReplay(step.Objective, Progress.Step);
+        return step with { Objective = StepObjectives.AsSampled(objective, Recipe, Stage, Progress.Step) };
     }
 
     /// <summary>What a shard of a step adds to its gradient.</summary>

@@ -1,5 +1,3 @@
-using SelfJudge.Client.Align;
-using SelfJudge.Client.Recipes;
 using SelfJudge.Hosting.Aligning;
 using SelfJudge.Hosting.Recipes;
 using SelfJudge.Preferences.Recipes;

@@ -1,4 +1,3 @@
-using SelfJudge.Client.Align;
 using SelfJudge.Hosting.Aligning;
 
 namespace SelfJudge.Client.Tests.Align;

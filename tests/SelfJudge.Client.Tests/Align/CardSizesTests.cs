@@ -1,6 +1,3 @@
-using SelfJudge.Client.Align;
-using SelfJudge.Client.Recipes;
-using SelfJudge.Client.Train;
 using SelfJudge.Hosting.Aligning;
 using SelfJudge.Hosting.Recipes;
 using SelfJudge.Modeling.Hosting;

@@ -1,7 +1,5 @@
 using System.Globalization;
 using SelfJudge.Answering;
-using SelfJudge.Client.Align;
-using SelfJudge.Client.Recipes;
 using SelfJudge.Hosting.Aligning;
 using SelfJudge.Hosting.Recipes;
 using SelfJudge.Preferences.Recipes;

@@ -1,5 +1,4 @@
 using SelfJudge.Client.Demo;
-using SelfJudge.Client.Recipes;
 using SelfJudge.Hosting.Recipes;
 using SelfJudge.Preferences.Learning;
 using SelfJudge.Preferences.Recipes;

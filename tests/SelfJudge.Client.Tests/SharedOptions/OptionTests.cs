@@ -2,7 +2,6 @@ using System.CommandLine;
 using System.Net;
 using SelfJudge.Answering;
 using SelfJudge.Answering.Models;
-using SelfJudge.Client.Sessions;
 using SelfJudge.Client.SharedOptions;
 using SelfJudge.CommandLine;
 using SelfJudge.Hosting.Sessions;

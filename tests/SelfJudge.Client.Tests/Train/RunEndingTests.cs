@@ -1,4 +1,3 @@
-using SelfJudge.Client.Recipes;
 using SelfJudge.Client.Train;
 using SelfJudge.Hosting.Recipes;
 using SelfJudge.Preferences.Evaluation;

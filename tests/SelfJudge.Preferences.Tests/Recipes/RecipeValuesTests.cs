@@ -37,6 +37,9 @@ public sealed class RecipeValuesTests
             "keep_checkpoints", "checkpoint_minutes", "revision", "seed", "rollout.shards",
         "answer_tokens", "batch.prompts", "batch.max_new_tokens",
         "judge.probe.likelihood", "judge.probe.pairs", "judge.probe.relevance", "stages.S.kl",
+        "judge.faithfulness.likelihood", "judge.faithfulness.missing", "judge.faithfulness.contradicted",
+        "judge.faithfulness.unsupported", "judge.faithfulness.repeated", "judge.faithfulness.phrasing",
+        "task.held_out", "stages.S.replay",
         "judge.held_out_pairs", "judge.gate_pairs", "judge.gate_swap_consistency", "sampling.temperature", "sampling.top_p",
             "sampling.top_k", "sampling.max_new_tokens", "evaluation.prompts", "evaluation.rejection_samples",
         "stages.S.steps", "stages.S.epochs", "stages.S.learning_rate", "stages.S.warmup", "stages.S.prompts", "stages.S.samples",
@@ -98,9 +101,10 @@ public sealed class RecipeValuesTests
     [InlineData("stages.S.schedule", "Cosinus", "one of constant, cosine, not 'Cosinus'")]
     [InlineData("stages.S.loss.kind", "7", "one of sigmoid, hinge, ipo, robust, simpo, orpo, kto, distilled, not '7'")]
     [InlineData("stages.S.triplets", "AllMatch",
-        "one of final, all-matches, champion-against-losers, first-loser, all-first-losers, best-against-worst, not 'AllMatch'")]
+        "one of final, all-matches, champion-against-losers, first-loser, all-first-losers, best-against-worst, "
+        + "best-against-first, not 'AllMatch'")]
     [InlineData("evaluation.split", "0", "one of test, validation, not '0'")]
-    [InlineData("sampling", "5", "a group of keys: temperature, top_p, top_k, max_new_tokens, not '5'")]
+    [InlineData("sampling", "5", "a group of keys: temperature, top_p, top_k, max_new_tokens, greedy_first, not '5'")]
     [InlineData("data", "[]", "a group of keys: world_pairs, world, pairs,")]
     [InlineData("stages", "5", "a list, not '5'")]
     [InlineData("model.path", "{a: 1}", "a text, not a group of keys")]

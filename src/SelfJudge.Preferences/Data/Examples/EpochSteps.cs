@@ -39,7 +39,7 @@ public static class EpochSteps
             return (data.Pairs.Count, stage.Prompts);
         var templates = stage.JudgePairs == 0 ? [] : recipe.TemplatesOf(stage).Select(JudgeTemplate.ByName).ToList();
         // A pointwise judge reads a pair once.
-        var orders = templates is [{ Form: JudgeForm.Pointwise }, ..] ? 1L : 2L;
+        var orders = templates is [var first, ..] ? first.Form.Responses() : 2L;
         return ((stage.PolicyExamples == 0 ? 0 : data.Answers.Count)
             + templates.Sum(t => orders * data.JudgePairs(t, stage.Rationale).Count),
             stage.PolicyExamples + orders * stage.JudgePairs * templates.Count);

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace SelfJudge.Preferences.Data;
 
 /// <summary>The cells of one row of a table, before it is known whether it is a title, a header or data.</summary>
@@ -28,6 +30,10 @@ internal sealed record TableRecord(string[] Cells)
 internal sealed record TableShape
 {
     public char Separator { get; init; } = ',';
+
+    /// <summary>The column that takes the answers; null if they get one of their own.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Fill { get; init; }
 
     /// <summary>The columns whose names are made up, because the header leaves them blank.</summary>
     public IReadOnlyList<string> Unnamed { get; init; } = [];

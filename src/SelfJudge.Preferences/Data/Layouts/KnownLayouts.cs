@@ -172,7 +172,7 @@ internal static class KnownLayouts
             ? $"SUBREDDIT: r/{info.Text("subreddit")}\n\nTITLE: {info.TextOrNone("title")}\n\nPOST: {info.Text("post")}\n\nTL;DR:"
             : $"Article:\n\n{info.Text("article")}\n\nTL;DR:";
 
-    private static IReadOnlyList<Turn> Alpaca(JsonElement row)
+    public static IReadOnlyList<Turn> Alpaca(JsonElement row)
     {
         var input = row.TextOrNone("input");
         var asked = row.Text("instruction") + (input.Length == 0 ? "" : "\n" + input);

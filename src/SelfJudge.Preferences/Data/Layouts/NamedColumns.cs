@@ -39,7 +39,7 @@ internal static class NamedColumns
             ? row.Value(only) : null;
 
     // A column's own name may have dots.
-    private static JsonElement? Find(JsonElement row, string path)
+    public static JsonElement? Find(JsonElement row, string path)
     {
         if (row.Value(path) is { } whole)
             return whole;

@@ -48,6 +48,12 @@ internal sealed record RowLayouts
         _given = NamedColumns.Layout(columns);
     }
 
+    private RowLayouts(string[] columns)
+    {
+        _pairs = _answers = [];
+        _given = new RowLayout("a table", columns, "no pair", (JsonElement _) => RowComparison.None([], "no pair"));
+    }
+
     /// <summary>
     /// Whether rows are read with the faults of version 0.3.0, such as dropping those that begin with #. A run that
     /// began with those rows has to go on with them.
@@ -90,6 +96,9 @@ internal sealed record RowLayouts
 
     /// <summary>Those that are known, and prompts alone.</summary>
     public static RowLayouts OfPrompts(int revision) => new(KnownLayouts.Pairs, KnownLayouts.Prompts) { Revision = revision };
+
+    /// <summary>Whole rows of a table whose header has some of these columns.</summary>
+    public static RowLayouts OfTable(params string[] columns) => new(columns) { KeepsRows = true, IsForAnswers = true };
 
     /// <summary>The one that a user describes, or else those that are known.</summary>
     public static RowLayouts By(ColumnPaths? columns, int revision = Revisions.Latest) =>

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using SelfJudge.Preferences.Serialization;
 
 namespace SelfJudge.Preferences.Data;
 
@@ -14,6 +15,8 @@ internal static class RowNormalizer
 
     private static readonly string[] Answers = ["chosen", "rejected", "completion", "rejected_response"];
     private static readonly string[] Dialogues = ["prompt", "messages", "conversations", "rejected_messages", .. Answers];
+
+    private static readonly string[] SingleAnswers = ["output", "completion"];
 
     // OpenAI's, axolotl's and ms-swift's names.
     private static readonly string[] Weights = ["weight", "train", "training", "loss"];
@@ -44,9 +47,22 @@ internal static class RowNormalizer
                     isChanged |= readsTools && ($"{turn["role"]}" == "tool" || turn["tool_calls"] is JsonArray { Count: > 0 })
                         ? ReadKeys(turn, _ => { }) | turn.TryAdd(OfTools, true) : ReadKeys(turn, note);
         }
+        foreach (var key in layouts.Rules.ReadsJsonAnswers ? SingleAnswers : [])
+            if (row.Value(key) is { } answer && IsJsonValue(answer, mayBePair: key == "output"))
+                (columns[key], isChanged) = (JsonSerializer.Serialize(answer, JsonStyle.Unescaped), true);
         isChanged |= SplitTranscript(columns, note);
         return isChanged ? JsonSerializer.SerializeToElement(columns) : row;
     }
+
+    private static bool IsJsonValue(JsonElement answer, bool mayBePair) => answer.ValueKind switch
+    {
+        JsonValueKind.String => false,
+        JsonValueKind.Array => !(mayBePair && answer.GetArrayLength() == 2) && !answer.EnumerateArray().Any(IsTurn),
+        _ => !IsTurn(answer),
+    };
+
+    private static bool IsTurn(JsonElement value) =>
+        value.Has("content") || value.Has("tool_calls") || value.Has("from") && value.Has("value");
 
     private static bool ReadKeys(JsonObject turn, Action<string> note)
     {

@@ -25,7 +25,7 @@ internal static class BranchedSampling
         {
             Prompt = [.. asked.Prompt, .. trunk.Ids[..cut]],
             Seeds = [.. asked.Seeds.Skip(1)],
-            Options = asked.Options with { MaxNewTokens = asked.Options.MaxNewTokens - cut },
+            Options = asked.Options with { MaxNewTokens = asked.Options.MaxNewTokens - cut, GreedyFirst = false },
         };
         return [trunk, .. (await sample(continued, cohort?.For("branches"))).Select(branch => branch with
         {

@@ -1,4 +1,5 @@
 using SelfJudge.Modeling.Learning;
+using SelfJudge.Modeling.Learning.Objectives;
 using SelfJudge.Modeling.Tokenizers;
 using SelfJudge.Preferences.Data;
 using SelfJudge.Preferences.Learning;
@@ -29,7 +30,7 @@ internal sealed class StageBatches(Recipe recipe, StageRecipe stage, TrainingDat
     });
 
     /// <summary>Whether the stage teaches a judge that grades.</summary>
-    public bool TeachesGrades => stage.JudgePairs > 0 && _templates[0].Form == JudgeForm.Pointwise;
+    public bool TeachesGrades => stage.JudgePairs > 0 && _templates[0].Form.GivesScores();
 
     /// <summary>All that a step learns from.</summary>
     public StepMaterial Material(int step)
@@ -74,6 +75,11 @@ internal sealed class StageBatches(Recipe recipe, StageRecipe stage, TrainingDat
         }
         return new StepMaterial { Graded = groups, Examples = Answers(step, stage.PolicyExamples - learned) };
     }
+
+    /// <summary>A step's objective together with the examples that it learns again.</summary>
+    public Objective? WithReplay(Objective? objective, int step) => objective is null || stage.Replay == 0 ? objective
+        : new JointObjective(objective,
+            new SupervisedObjective(Answers(step, stage.Replay), new(Response: (double)stage.Replay / stage.Prompts)));
 
     private List<SupervisedExample> Answers(int step, int count) =>
         [.. Enumerable.Range(0, count).Select(i => ExampleBuilder.Policy(encoder, data.Answers[_answerOrder[(long)step * count + i]]))];

@@ -78,6 +78,8 @@ internal sealed class DriftWatch(StageRecipe stage, DriftState? line = null)
         if (_line is { Baseline: { } baseline } state)
             drifts = [.. OfLine.Select(s => new Drift(step.StageStep, s, baseline[s.Metric], state.MeanOf(s.Metric)))
                 .UnionBy(drifts, drift => drift.Sign)];
+        // The samples of a task are meant to agree in the end.
+        drifts.RemoveAll(drift => stage.Replay > 0 && drift.Sign.Metric == Variety);
         Furthest = [.. Furthest.Concat(drifts).GroupBy(drift => drift.Sign, (_, all) => all.MaxBy(d => d.Extent)!)];
         Alarm ??= drifts.Where(d => d.IsBeyondLimit).MaxBy(d => d.Extent);
         // Until the stage has filled a window, sound samples of earlier runs may hide what it has done.

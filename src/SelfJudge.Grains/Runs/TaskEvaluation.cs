@@ -1,0 +1,88 @@
+using SelfJudge.Abstractions;
+using SelfJudge.Grains.Judging;
+using SelfJudge.Preferences.Data.Tasks;
+using SelfJudge.Preferences.Judging;
+using SelfJudge.Preferences.Recipes;
+using SelfJudge.Preferences.Templates;
+using SelfJudge.Runs.Evaluation;
+using SelfJudge.Runs.Folders;
+using SelfJudge.Runs.Logs;
+using SelfJudge.Runs.Stages;
+using SelfJudge.Runs.Worlds;
+
+namespace SelfJudge.Grains.Runs;
+
+/// <summary>The end of a run with a task: it checks its model on held-out examples, and fills its sheet.</summary>
+internal sealed class TaskEvaluation(string runId, Recipe recipe, RunFolder folder, ExampleData data,
+    EvaluationHosts hosts, IGrainFactory grains, PhaseMeter phase)
+{
+    private const int RowsAtOnce = 128;
+
+    public async Task<RunOutcome> Run(IReadOnlyList<StageSummary> stages)
+    {
+        var last = recipe.Stages[^1];
+        HeldOutAnswers[] models =
+            [await Measure(recipe.Control ?? recipe.Continues?.Policy ?? EvaluationRecipe.Start),
+                await Measure(last.Name)];
+        var check = new TaskCheck(recipe, data, models[0], models[1]);
+        var chosen = check.Choose(StoredWatch.OfLastStage(folder, recipe).Drift);
+        var filled = recipe is { Task.Fill: not null, Batch: null } ? await Fill(chosen?.Model ?? last.Name) : 0;
+        var prompts = data.HeldOutPrompts;
+        return new RunOutcome(recipe, folder, stages)
+        {
+            Prompts = prompts,
+            Scores = [.. models.Select(model =>
+                WorldGateway.Score(recipe, model.Model, [.. model.Completions.Select(c => c.JudgedText())]))],
+            Answers = [.. models.SelectMany(model => model.Completions.Select((answer, i) =>
+                new AnswerRow(model.Model, 1, i, prompts[i][^1].Content, answer.JudgedText(), null)))],
+            Policies = [],
+            SelfRejection = [],
+            EvaluationJudge = null,
+            Bracket = null,
+            Chosen = chosen,
+            OfTask = check.Result(chosen, filled),
+        };
+    }
+
+    private async Task<HeldOutAnswers> Measure(string model)
+    {
+        var prompts = data.HeldOutPrompts;
+        var answers = await Answer(model, prompts, $"answers of {model}");
+        if (GraderSum.Parse(recipe.JudgeOf(recipe.Stages[^1]).Name) is not { } graders)
+            return new(model, answers);
+        var scores = await Task.WhenAll(prompts.Zip(answers, (prompt, answer) =>
+            graders.Score(RemoteGrader.OfRun(grains, runId), new Candidates(prompt, [answer.GradedText()]), default)));
+        return new(model, answers, [.. scores.Select(score => score.Totals[0] ?? 0)]);
+    }
+
+    private async Task<int> Fill(string model)
+    {
+        var blank = data.Rows.Index().Where(row => row.Item is { Given: null, Error: null }).ToList();
+        var answers = await Answer(model, blank.ConvertAll(row => row.Item.Prompt), "blank cells");
+        var byRow = blank.Zip(answers, (row, answer) => (row.Index, PlayedSample.Of(answer, null))).ToDictionary();
+        var rows = data.Rows.Select((row, index) => new FilledRow(row, byRow.GetValueOrDefault(index)));
+        await Task.Run(() => TaskLogs.Write(folder, rows));
+        return blank.Count;
+    }
+
+    private async Task<List<Completion>> Answer(string model, IReadOnlyList<IReadOnlyList<Turn>> prompts, string title)
+    {
+        var loaded = await hosts.Load(RunEvaluation.StageOf(model), RunEvaluation.StageOf(model));
+        phase.Begin(title, prompts.Count);
+        List<Completion> answers = [];
+        foreach (var some in prompts.Chunk(RowsAtOnce))
+            answers.AddRange(await FirstFailure.Cancels(stop => some.Select((p, i) => phase.Count(Ask(p, i, stop)))));
+        return answers;
+
+        async Task<Completion> Ask(IReadOnlyList<Turn> prompt, int place, CancellationToken cancellation)
+        {
+            var (host, ids) = loaded[place % loaded.Count];
+            var request = new SampleRequest(ids[0], prompt, [0], recipe.Answering with { Temperature = 0 }, null)
+            {
+                Steering = ReplySteering.For(data.Card),
+                SeparatesThoughts = true,
+            };
+            return (await grains.GetGrain<IPolicyReplicaGrain>(host).Sample(request, cancellation)).Completions[0];
+        }
+    }
+}

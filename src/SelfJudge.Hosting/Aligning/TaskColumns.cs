@@ -1,0 +1,46 @@
+using SelfJudge.Answering;
+using SelfJudge.Preferences.Data;
+using SelfJudge.Preferences.Data.Tasks;
+using SelfJudge.Preferences.Tasks;
+using SelfJudge.Runs.Reporting;
+
+namespace SelfJudge.Hosting.Aligning;
+
+/// <summary>Finds the columns of a task in a user's files.</summary>
+internal static class TaskColumns
+{
+    /// <returns>The task, and each column that it leaves out, with the reason.</returns>
+    /// <exception cref="DataException">A named column is not there.</exception>
+    public static (TaskRecipe Task, List<string> LeftOut) Of(AlignOptions options, List<string> files)
+    {
+        if (options.Fill is null)
+        {
+            var named = (options.Columns ?? TaskRows.UsualColumns(files[0]))?.Prompt;
+            return (new() { From = named is null or "prompt" ? [] : [named], System = options.System }, []);
+        }
+        var rows = files.SelectMany(file => SheetRows.Whole(file, new DataReport(), options.Fill)).ToList();
+        var columns = SheetRows.ColumnsOf(rows);
+        var fill = SheetRows.Require(files[0], columns, options.Fill, "name one of them with --fill");
+        var values = rows.ConvertAll(row => row.Value!.Value);
+        CheckCount(files[0], values.Count(row => TaskRecipe.CellOf(row, fill) != ""));
+        var choice = new RecordColumns(values, fill);
+        var reasons = columns.Except([fill]).ToDictionary(column => column, choice.ReasonToLeaveOut);
+        List<string> from = options.From.Count == 0 ? [.. reasons.Keys.Where(column => reasons[column] is null)]
+            : [.. options.From.SelectMany(name => columns.Contains(name) ? [name] : name.Split(','))
+                .Select(name => SheetRows.Require(files[0], columns, name.Trim(), "correct --from")).Distinct()];
+        if (from.Count == 0 || from.Contains(fill))
+            throw new UserError($"--from: name the other columns, from which {fill} is written");
+        List<string> ignored = [.. reasons.Keys.Except(from)];
+        return (new() { Fill = fill, From = from, Ignored = ignored, System = options.System },
+            options.From.Count > 0 ? ignored : ignored.ConvertAll(column => $"{column} ({reasons[column]})"));
+    }
+
+    /// <exception cref="UserError">So few examples can neither teach a task nor check it.</exception>
+    public static void CheckCount(string file, int examples)
+    {
+        const int Fewest = 10;
+        if (examples < Fewest)
+            throw new UserError($"{file}: too few examples: {Amounts.Count(examples, "row has", "rows have")} an "
+                + $"answer. Fill in at least {Fewest} different rows; about 80 work well");
+    }
+}

@@ -1,0 +1,153 @@
+using SelfJudge.Answering;
+using SelfJudge.Hosting.Recipes;
+using SelfJudge.Hosting.Sessions;
+using SelfJudge.Preferences.Data;
+using SelfJudge.Preferences.Data.Tasks;
+using SelfJudge.Preferences.Faithfulness;
+using SelfJudge.Preferences.Methods;
+using SelfJudge.Preferences.Recipes;
+using SelfJudge.Preferences.Settings;
+using SelfJudge.Preferences.Tasks;
+using SelfJudge.Preferences.Templates;
+using SelfJudge.Runs.Reporting;
+
+namespace SelfJudge.Hosting.Aligning;
+
+/// <summary>Makes the recipe of a run that learns a task from examples, and tells the user what it will do.</summary>
+internal sealed class TaskPlanner(AlignOptions options, List<string> files, ClusterAddress? cluster,
+    DeviceChoice device)
+{
+    private const int EpochsOfTexts = 3, EpochsOfOthers = 10, EnoughSteps = 400;
+    private const int MostUntimedSteps = 64, MostPasses = 3, ShownCharacters = 300;
+
+    private readonly string[] _settings = [.. options.AllSettings()];
+
+    private RecipeOverrides Overrides => field ??= new(_settings);
+
+    public async Task<Recipe> Plan(CancellationToken cancellation)
+    {
+        CheckOptions();
+        var (task, leftOut) = TaskColumns.Of(options, files);
+        var draft = Draft(task);
+        var data = new ExampleData(draft);
+        TaskColumns.CheckCount(files[0], data.Examples.DistinctBy(e => ExampleData.KeyOf(e.Prompt)).Count());
+        draft = WithStages(ForExamples(RunRecipe.Resolve(draft, isPlan: false), data.Examples), data);
+        var recipe = RunRecipe.Resolve(RecipeFile.With(draft, "align", _settings), isPlan: false);
+        recipe = options.TopLayers ? AdapterLayers.AboveProbe(recipe) : recipe;
+        AdapterLayers.Check(recipe);
+        data = TaskFit.Read(recipe);
+        Announce(recipe, data, leftOut);
+        var planner = new AlignPlanner(data, device, Overrides);
+        recipe = planner.WithRates(EpochSteps.Resolve(recipe, data));
+        recipe = cluster is null ? await planner.WithinMemory(recipe, cancellation) : recipe;
+        return await new TaskTime(data, Overrides, options.Time).Fit(recipe, device, cancellation);
+    }
+
+    private void CheckOptions()
+    {
+        var unused = options switch
+        {
+            { Data: [] } => throw new UserError("--fill needs a sheet: name it with --data"),
+            { Fill: null, From: [_, ..] } => throw new UserError("--from goes with --fill COLUMN"),
+            { Fill: not null, Columns: not null } => "--columns",
+            { Teachers: [_, ..] } or { Labels: not null } => "--teacher with --labels",
+            { Kl: not null } => "--kl",
+            { Recipe: not null } => "--recipe",
+            { JudgeForm: not (null or JudgeForm.Faithfulness) } => "--judge-form",
+            _ => null,
+        };
+        if (unused is not null)
+            throw new UserError($"{unused} is for preferences, and {files[0]} holds examples: leave it out");
+    }
+
+    // Enough of the recipe to read its data and its model.
+    private Recipe Draft(TaskRecipe task) => RecipeFile.With(new Recipe
+    {
+        Name = "examples",
+        Revision = Revisions.Sixth,
+        Task = task,
+        Data = files is [var only] ? new() { Pairs = only }
+            : new() { Sources = files.ConvertAll(file => new DataSource { Path = file }) },
+        Model = new() { Path = options.Model, DialogueTemplate = DialogueTemplate.Auto, Thinking = false },
+        Judge = new()
+        {
+            Templates = [JudgeTemplate.HhHelpful.Name],
+            Graders = ClusterGraders.Resolve(options.Graders, "--grader", cluster),
+        },
+        Rollout = new() { Shards = 0 },
+        Stages = [TaskStages.Sft with { Steps = 1 }],
+    }, "align", Overrides.Given.Where(s => s.Keys[0] is not ("stages" or "control")).Select(s => s.Setting));
+
+    private Recipe ForExamples(Recipe recipe, List<TaskExample> examples)
+    {
+        var kind = Overrides.Has("task.answers") ? recipe.Task!.Answers
+            : AnswerShapes.KindOf(examples.ConvertAll(example => example.Answer));
+        var isChecked = Overrides.Has("judge.form") ? recipe.ChecksFaithfulness
+            : kind == AnswerKind.Text && FaithfulnessScore.Suits(examples.ConvertAll(e => e.ToDescription()));
+        var systems = examples.Select(e => e.Prompt[0] is { Role: Role.System } first ? first.Content : null);
+        var common = systems.Distinct().ToList() is [var only] ? only : null;
+        var encoder = TaskFit.EncoderOf(recipe);
+        var longest = examples.Max(example => encoder.EncodeAnswered(example.Prompt, example.Answer).Response.Length);
+        return recipe with
+        {
+            Task = recipe.Task! with { Answers = kind, System = recipe.Task.System ?? common },
+            Judge = recipe.Judge with { Form = isChecked ? JudgeForm.Faithfulness : null },
+            Sampling =
+                new(Temperature: 1, TopP: 1, TopK: 40, MaxNewTokens: 16 + longest * 3 / 2) { GreedyFirst = true },
+        };
+    }
+
+    private Recipe WithStages(Recipe recipe, ExampleData data)
+    {
+        var epoch = (data.Learned.Count + TaskStages.Sft.PolicyExamples - 1) / TaskStages.Sft.PolicyExamples;
+        var epochs = recipe.Task!.Answers == AnswerKind.Text ? EpochsOfTexts : EpochsOfOthers;
+        List<StageRecipe> stages = [TaskStages.Sft with { Steps = Math.Clamp(EnoughSteps, epoch, epochs * epoch) }];
+        var isGraded = recipe.Judge.Graders.Count > 0;
+        if (isGraded && data.PromptCount == 0)
+            throw new UserError("--grader judges the model's own answers: add rows without an answer, or --prompts");
+        if (data.PromptCount is > 0 and var prompts && (isGraded || recipe.ChecksFaithfulness))
+            stages.Add(SelfPlay(prompts) with { Judge = isGraded ? GraderRecipe.All : null });
+        recipe = recipe with { Stages = stages, Control = stages.Count > 1 ? stages[0].Name : null };
+        return recipe with
+        {
+            Stages = stages.ConvertAll(s => Overrides.Touches(recipe, s.Name, "epochs") ? s with { Steps = 0 } : s),
+        };
+    }
+
+    private StageRecipe SelfPlay(int prompts)
+    {
+        var stage = TaskStages.SelfJudge(TaskStages.Sft);
+        var pass = (prompts + stage.Prompts - 1) / stage.Prompts;
+        var steps = Math.Clamp(stage.Steps, pass, MostPasses * pass);
+        return stage with { Steps = options.Time is null ? Math.Min(steps, MostUntimedSteps) : steps };
+    }
+
+    private static void Announce(Recipe recipe, ExampleData data, List<string> leftOut)
+    {
+        var task = recipe.Task!;
+        Notes.Tell($"data: {data.Examples.Count:N0} examples, {data.HeldOut.Count} of them held out for the check, and "
+            + $"{Amounts.Count(data.PromptCount ?? 0, "other row")}");
+        DataNotes.PrintSkipped(data.Report);
+        if (task.Fill is not null)
+            Notes.Tell($"writes: {task.Fill}\nfrom: {string.Join(", ", task.From)}");
+        if (leftOut.Count > 0)
+            Notes.Tell($"left out: {string.Join(", ", leftOut)}");
+        if (task.System is { } system)
+            Notes.Tell($"system message: {Shortened(system)}");
+        Notes.Tell($"the model sees: {Shortened(data.Examples[0].Prompt[^1].Content)}");
+        var answers = task.Answers switch
+        {
+            AnswerKind.Label => $"one of {data.Card.Labels!.Length} labels",
+            AnswerKind.Json => "JSON",
+            AnswerKind.Value => "short values",
+            _ => "texts",
+        };
+        Notes.Tell(recipe.HasGraders() ? $"answers: {answers}, which your grader judges"
+            : recipe.ChecksFaithfulness ? $"answers: {answers}, which are judged by their faithfulness to the row"
+            : $"answers: {answers}. These cannot be checked against their rows, so only the examples are learned; "
+                + "self-play needs a --grader");
+    }
+
+    private static string Shortened(string text) =>
+        text.Length > ShownCharacters ? $"{text[..ShownCharacters]}…" : text;
+}

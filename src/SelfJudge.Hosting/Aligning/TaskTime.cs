@@ -1,0 +1,50 @@
+using SelfJudge.Answering;
+using SelfJudge.Hosting.Recipes;
+using SelfJudge.Hosting.Sessions;
+using SelfJudge.Preferences.Data.Tasks;
+using SelfJudge.Preferences.Methods;
+using SelfJudge.Preferences.Recipes;
+using SelfJudge.Runs.Planning;
+using SelfJudge.Runs.Reporting;
+
+namespace SelfJudge.Hosting.Aligning;
+
+/// <summary>
+/// Says how long a task's run takes. Its steps follow from its data, and only a given time cuts them.
+/// </summary>
+internal sealed class TaskTime(ExampleData data, RecipeOverrides settings, TimeSpan? time)
+{
+    private const double SmallestShare = 0.25;
+
+    private static readonly TimeSpan Measuring = TimeSpan.FromSeconds(2);
+
+    /// <exception cref="UserError">The time is too short.</exception>
+    public async Task<Recipe> Fit(Recipe recipe, DeviceChoice device, CancellationToken cancellation)
+    {
+        var host = RunPreflight.TargetOf(device).Host;
+        var speeds = await RunSpeeds.Measure(recipe, data, host, Measuring, cancellation);
+        var blank = recipe.Task!.Fill is null ? 0 : data.Rows.Count(row => row.Given is null);
+        var answering = (2 * data.HeldOut.Count + blank) * speeds.Answer;
+        double Seconds(StageRecipe stage) => stage.Steps * speeds.Steps[stage.Name];
+
+        // Self-play gives way first, because it builds on the examples.
+        foreach (var stage in time is null ? [] : recipe.Stages.Reverse().Where(stage => IsOpen(recipe, stage)))
+        {
+            var excess = Math.Max(0, answering + recipe.Stages.Sum(Seconds) - time!.Value.TotalSeconds);
+            var fewest = Math.Ceiling(SmallestShare * Math.Min(stage.Steps, stage.Spec.IsRollout ? 16 : 400));
+            var cut = stage with { Steps = (int)Math.Max(fewest, stage.Steps - excess / speeds.Steps[stage.Name]) };
+            recipe = recipe with { Stages = [.. recipe.Stages.Select(other => other == stage ? cut : other)] };
+        }
+        var total = answering + recipe.Stages.Sum(Seconds);
+        if (total > 1.25 * time?.TotalSeconds)
+            throw new UserError($"--time: the smallest run takes about {Duration.Text(total)} here: give more time");
+        Notes.Tell($"it takes about {Duration.Text(total)} on this machine:");
+        foreach (var stage in recipe.Stages)
+            Notes.Tell($"  {stage.Name}: {stage.Steps:N0} steps, {Duration.Text(Seconds(stage))}");
+        Notes.Tell($"  the check{(blank > 0 ? " and the blank cells" : "")}: {Duration.Text(answering)}");
+        return recipe;
+    }
+
+    private bool IsOpen(Recipe recipe, StageRecipe stage) =>
+        !settings.Touches(recipe, stage.Name, "steps") && !settings.Touches(recipe, stage.Name, "epochs");
+}

@@ -1,0 +1,37 @@
+using SelfJudge.Answering.Graders;
+using SelfJudge.Modeling.Checkpoints;
+using SelfJudge.Modeling.Tokenizers;
+using SelfJudge.Preferences.Data;
+using SelfJudge.Preferences.Data.Tasks;
+using SelfJudge.Preferences.Recipes;
+using SelfJudge.Preferences.Templates;
+using SelfJudge.Runs.Planning;
+
+namespace SelfJudge.Hosting.Recipes;
+
+/// <summary>Checks before a run that a task's rows fit its model.</summary>
+internal static class TaskFit
+{
+    public static PromptEncoder EncoderOf(Recipe recipe) =>
+        ModelFolder.ReadEncoder(recipe.Model.Path!, recipe.Model.DialogueTemplate, recipe.Model.MaxLength)
+            .With(recipe.Model.Thinking, recipe.Revision);
+
+    /// <exception cref="DataException">A row is wrong or too long.</exception>
+    public static ExampleData Read(Recipe recipe)
+    {
+        var data = new ExampleData(recipe);
+        data.Check(recipe);
+        ModelFolder.Check(recipe.Model.Path!, recipe.Model.DialogueTemplate);
+        var encoder = EncoderOf(recipe);
+        DataFit.CheckRoles(data, encoder);
+        // The judge would hold it against an answer that the model never saw the beginning of its record.
+        foreach (var row in data.Rows.Where(row => row.Prompt[^1].Content != ""))
+            if (encoder.EncodeTaught([.. row.Prompt, new(Role.Assistant, row.Given ?? "")]).Ids.Length is var length
+                && length > encoder.MaxLength)
+                throw new DataException($"{row.Place}: this row is too long: it has {length:N0} tokens, and the model "
+                    + $"takes {encoder.MaxLength:N0}. Shorten it, or name fewer columns with --from");
+        var prompts = Enumerable.Range(0, data.PromptCount ?? 0).Select(n => data.Prompt(n));
+        GraderSet.CheckRows(recipe.Judge.Graders, prompts.Concat(data.HeldOutPrompts));
+        return data;
+    }
+}

@@ -1,0 +1,51 @@
+using System.Text.Json;
+using System.Text.RegularExpressions;
+using SelfJudge.Preferences.Tasks;
+
+namespace SelfJudge.Preferences.Data.Tasks;
+
+/// <summary>Chooses the columns of a sheet from which its answers are written.</summary>
+internal sealed partial class RecordColumns(List<JsonElement> rows, string fill)
+{
+    private readonly ILookup<bool, JsonElement> _isFilled = rows.ToLookup(row => TaskRecipe.CellOf(row, fill) != "");
+
+    /// <summary>Why a column does not belong in the record; null if it does.</summary>
+    public string? ReasonToLeaveOut(string column)
+    {
+        var cells = CellsOf(rows, column);
+        var ofExamples = CellsOf(_isFilled[true], column);
+        if (ofExamples.Count == 0)
+            return "empty in the examples";
+        if (_isFilled[false].Count() >= 5 && ofExamples.Count == cells.Count
+            && 2 * ofExamples.Count > _isFilled[true].Count())
+            return "empty in the rows to fill";
+        var mentions = _isFilled[true].Count(row => TaskRecipe.CellOf(row, column) is [_, _, _, ..] cell
+            && TaskRecipe.CellOf(row, fill).Contains(cell, StringComparison.Ordinal));
+        return IsId(column, cells) && 2 * mentions < ofExamples.Count ? "an id" : null;
+    }
+
+    private static List<string> CellsOf(IEnumerable<JsonElement> some, string column) =>
+        [.. some.Select(row => TaskRecipe.CellOf(row, column)).Where(cell => cell != "")];
+
+    // Amounts differ in every row too, so plain numbers must count up.
+    private static bool IsId(string column, List<string> cells)
+    {
+        var distinct = cells.Distinct().ToList();
+        if (cells.TrueForAll(Hash().IsMatch) || IdName().IsMatch(column) && 2 * distinct.Count >= cells.Count)
+            return true;
+        if (distinct.Count < 0.9 * cells.Count || distinct.Count < 5)
+            return false;
+        var numbers = distinct.ConvertAll(cell => long.TryParse(cell, out var number) ? number : (double?)null);
+        return numbers.Contains(null) ? distinct.TrueForAll(Code().IsMatch)
+            : numbers.Max() - numbers.Min() < 1.5 * numbers.Count;
+    }
+
+    [GeneratedRegex(@"(?i:(\A|[\W_])(id|uuid|guid|sku)|\A#)\z|\p{Ll}I[dD]\z")]
+    private static partial Regex IdName();
+
+    [GeneratedRegex(@"\A[A-Za-z]+[-_/]?[0-9][\w/-]*\z")]
+    private static partial Regex Code();
+
+    [GeneratedRegex(@"\A[0-9a-f-]{16,}\z")]
+    private static partial Regex Hash();
+}

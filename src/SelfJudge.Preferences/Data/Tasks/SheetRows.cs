@@ -1,0 +1,63 @@
+using System.Text.Json;
+using SelfJudge.Preferences.Settings;
+using SelfJudge.Preferences.Tasks;
+using SelfJudge.Preferences.Templates;
+
+namespace SelfJudge.Preferences.Data.Tasks;
+
+/// <summary>Reads a table of which a task fills one column.</summary>
+internal static class SheetRows
+{
+    /// <summary>The rows as they stand.</summary>
+    /// <param name="known">Columns by which the header is found.</param>
+    /// <exception cref="DataException">A row is malformed.</exception>
+    public static IEnumerable<SourceRow> Whole(string path, DataReport report, params string[] known)
+    {
+        foreach (var file in RowFiles.Find(path, report))
+            foreach (var row in RowFiles.Read(file, RowLayouts.OfTable(known), note => report.Note(note, file)))
+                if (row.Skipped is { } reason)
+                    report.Skip(reason, row.Place);
+                else
+                    yield return row.Value is { ValueKind: JsonValueKind.Object } ? row
+                        : throw new DataException($"{row.Place}: {row.Problem ?? "write each row as a JSON object"}");
+    }
+
+    /// <summary>Rows of JSON may leave out their empty cells, so all rows are looked at.</summary>
+    public static List<string> ColumnsOf(IEnumerable<SourceRow> rows) =>
+        [.. rows.SelectMany(row => row.Value!.Value.Columns()).Distinct()];
+
+    /// <summary>A table's own spelling of a column.</summary>
+    /// <exception cref="DataException">It lacks that column.</exception>
+    public static string Require(string path, List<string> columns, string column, string advice) =>
+        TaskRecipe.NameIn(columns, column) ?? throw new DataException(columns.Count == 0 ? $"{path}: holds no rows"
+            : $"{path}: there is no column \"{column}\", only {string.Join(", ", columns.Take(30))}: {advice}");
+
+    /// <summary>Each row with its record as the prompt.</summary>
+    /// <exception cref="DataException">A row is malformed, or the table lacks a column of the record.</exception>
+    public static IEnumerable<PromptRow> Read(string path, TaskRecipe task, DataReport report, bool forGraders)
+    {
+        string[] known = [task.Fill!, .. task.From];
+        var columns = ColumnsOf(Whole(path, new DataReport(), known));
+        foreach (var column in task.From)
+            Require(path, columns, column, "the model was taught with it, so add it, even if it stays empty");
+        var fill = TaskRecipe.NameIn(columns, task.Fill!) ?? task.Fill!;
+        foreach (var row in Whole(path, report, known))
+        {
+            var record = task.RecordOf(row.Value!.Value);
+            var given = TaskRecipe.CellOf(row.Value.Value, fill);
+            if (record == "" && given == "")
+                report.Skip(PreferenceFiles.EmptyPrompt, row.Place);
+            else
+                report.Keep();
+            var prompt = task.WithSystem([new Turn(Role.User, record)]);
+            prompt = forGraders ? GraderRows.Attach(prompt, row, Revisions.Latest, report) : prompt;
+            yield return new PromptRow(prompt, row.Original!.Value)
+            {
+                Shape = (row.Shape ?? new()) with { Fill = fill },
+                Given = given == "" ? null : given,
+                Error = record == "" && given == "" ? PreferenceFiles.EmptyPrompt : null,
+                Place = row.Place,
+            };
+        }
+    }
+}

@@ -1,0 +1,120 @@
+using System.Text.Json;
+using SelfJudge.Preferences.Recipes;
+using SelfJudge.Preferences.Settings;
+using SelfJudge.Preferences.Tasks;
+
+namespace SelfJudge.Preferences.Data.Tasks;
+
+/// <summary>Reads a task's examples and prompts, from a sheet or from prompts with single answers.</summary>
+internal static class TaskRows
+{
+    private const int RowsLookedAt = 200;
+
+    private static readonly string[] PromptNames = ["prompt", "question", "input", "text"];
+    private static readonly string[] AnswerNames = ["answer", "completion", "output", "response", "label"];
+
+    /// <summary>Whether a path has single answers, and no preference pairs.</summary>
+    public static bool HoldsExamples(string path, ColumnPaths? columns)
+    {
+        if (columns is not null)
+            return columns is { Rejected: null, NamesOnlyPrompts: false };
+        var hasAnswers = false;
+        try
+        {
+            foreach (var pair in PreferenceFiles.StreamPairs(path, 0, new DataReport(), maxMalformed: 1))
+                if (!(hasAnswers = pair.IsAnswer))
+                    return false;
+        }
+        catch (DataException)
+        {
+            // Whoever reads the file for the run says what is wrong with it.
+        }
+        return hasAnswers || UsualColumns(path) is not null;
+    }
+
+    /// <summary>The columns of a spreadsheet in which no layout is found; none for any other file.</summary>
+    public static List<string> ColumnsOfUnknownTable(string path)
+    {
+        if (!File.Exists(path) || !RowFiles.Ends(path, ".csv", ".tsv", RowFiles.Workbook))
+            return [];
+        var columns =
+            SheetRows.ColumnsOf(RowFiles.DataOf(path, RowLayouts.Known).Where(r => r.Value is not null).Take(1));
+        var isOfPairs = RowLayouts.Known.IsHeader([.. columns]) || WinnerColumns.Advice(columns) is not null
+            || PreferenceFiles.StreamPairs(path, 0, new DataReport(), maxMalformed: 1).Any();
+        return isOfPairs ? [] : columns;
+    }
+
+    /// <summary>The columns of a plain table such as question and answer; null for any other file.</summary>
+    public static ColumnPaths? UsualColumns(string path)
+    {
+        var columns = FirstColumns(path, [.. PromptNames, .. AnswerNames]);
+        List<string> Among(IEnumerable<string> names) => [.. columns.Intersect(names, TaskRecipe.Columns)];
+        return Among(PromptNames) is [var prompt] && Among(AnswerNames) is [var answer]
+            && Among(["instruction", "chosen", "rejected", "kto_tag"]) is []
+            ? new() { Prompt = prompt, Chosen = answer, System = columns.Find(PromptColumns.IsSystem) } : null;
+    }
+
+    /// <summary>The rows of a file of examples. Those without an answer are prompts.</summary>
+    public static IEnumerable<PromptRow> Examples(string path, TaskRecipe task, DataRecipe data, DataReport report)
+    {
+        if (task.Fill is not null)
+            return SheetRows.Read(path, task, report, forGraders: true);
+        var rows = (data.Columns ?? UsualColumns(path)) is not { } named
+            ? PreferenceFiles.StreamExamples(path, report, data.MaxMalformed)
+            : PreferenceFiles.StreamQuestions(path, report, named with { Chosen = "" }, true, isBatch: true)
+                .Select(row => row with { Given = AnswerOf(row, named.Chosen) });
+        return rows.Select(row => row with { Prompt = task.WithSystem(row.Prompt) });
+    }
+
+    /// <summary>The rows of a later file, as the model was taught to see them.</summary>
+    /// <param name="columns">If a user names a column of prompts, no record is made.</param>
+    public static IEnumerable<PromptRow> Prompts(string path, TaskRecipe task, DataReport report, ColumnPaths? columns,
+        bool forGraders)
+    {
+        if (task.Fill is not null && columns is null)
+            return SheetRows.Read(path, task, report, forGraders);
+        var own = columns is null ? FirstColumns(path, ["instruction", "prompt", .. task.From]) : [];
+        if (own.Contains("instruction") && own.Contains("input"))
+            return SheetRows.Whole(path, report, "instruction").Select(row => Instructed(row, task, report));
+        if (task.From is [var taught] && TaskRecipe.NameIn(own, taught) is { } prompt)
+            columns = new() { Prompt = prompt, System = own.Find(PromptColumns.IsSystem) };
+        return PreferenceFiles.StreamQuestions(path, report, columns, forGraders, isBatch: true)
+            .Select(row => row with { Prompt = task.WithSystem(row.Prompt) });
+    }
+
+    // Examples join these two columns, where a batch of any other model reads only the first.
+    private static PromptRow Instructed(SourceRow row, TaskRecipe task, DataReport report)
+    {
+        try
+        {
+            report.Keep();
+            var prompt = GraderRows.Attach(KnownLayouts.Alpaca(row.Value!.Value), row, Revisions.Latest, report);
+            return new(task.WithSystem(prompt), row.Original!.Value) { Shape = row.Shape, Place = row.Place };
+        }
+        catch (KeyNotFoundException e)
+        {
+            throw new DataException($"{row.Place}: {e.Message}");
+        }
+    }
+
+    private static string? AnswerOf(PromptRow row, string path)
+    {
+        var value = NamedColumns.Find(row.Columns, TaskRecipe.NameIn(row.Columns.Columns(), path) ?? path);
+        var isTurns = value is { ValueKind: JsonValueKind.Array } list
+            && list.EnumerateArray().Any(turn => turn.Has("role") && turn.Has("content"));
+        var text = isTurns ? RowTurns.Answer(value, path, row.Prompt) : CellTexts.Of(value);
+        return text.Trim() is [_, ..] answer ? answer.ReplaceLineEndings("\n") : null;
+    }
+
+    private static List<string> FirstColumns(string path, string[] known)
+    {
+        try
+        {
+            return SheetRows.ColumnsOf(SheetRows.Whole(path, new DataReport(), known).Take(RowsLookedAt));
+        }
+        catch (DataException)
+        {
+            return []; // It is no table, or its reader will say what is wrong.
+        }
+    }
+}

@@ -1,0 +1,63 @@
+using SelfJudge.Preferences.Judging;
+using SelfJudge.Preferences.Templates;
+
+namespace SelfJudge.Preferences.Faithfulness;
+
+/// <summary>Scores an answer by how faithful it is to its record.</summary>
+/// <param name="Habits">Null if words cannot tell. Likelihood then decides alone.</param>
+internal sealed record FaithfulnessScore(FaithfulnessRecipe Weights, WritingHabits? Habits) : IJudgeWeights
+{
+    private const int SubjectsNamed = 4;
+
+    JudgeForm IJudgeWeights.Form => JudgeForm.Faithfulness;
+
+    /// <summary>
+    /// Tests the counts on examples that they were not fitted on. They must prefer a person's text to half of it, and
+    /// to the text of another record.
+    /// </summary>
+    public static bool Suits(IReadOnlyList<Description> examples)
+    {
+        const int Folds = 4, MostTried = 200;
+        var costs = new FaithfulnessRecipe();
+        var tried = examples.Take(MostTried).ToList();
+        var outcomes = (from fold in Enumerable.Range(0, Folds)
+                        let habits = WritingHabits.Fit(tried.Where((_, i) => i % Folds != fold))
+                        from example in tried.Index()
+                        where example.Index % Folds == fold
+                        let own = example.Item.Text
+                        let other = tried[(example.Index + tried.Count / 2) % tried.Count].Text
+                        select Array.ConvertAll([own, own[..(own.Length / 2)], other],
+                            text => habits.FaultsOf(new(example.Item.Record.Text, text)).Sum(costs.CostOf))).ToList();
+        return outcomes.Count(cost => cost[0] < cost[1]) >= 0.5 * outcomes.Count
+            && outcomes.Count(cost => cost[0] < cost[2]) >= 0.8 * outcomes.Count;
+    }
+
+    /// <summary>The likely ones of some faults in a few words; null if there are none.</summary>
+    public static string? Describe(IEnumerable<Fault> faults)
+    {
+        var kinds = from fault in faults
+                    where fault.IsLikely
+                    orderby fault.Kind
+                    group fault.Subject by fault.Kind into kind
+                    select Describe(kind.Key, string.Join(", ", kind.Distinct().Take(SubjectsNamed)));
+        return string.Join("; ", kinds) is [_, ..] text ? text : null;
+    }
+
+    public List<Fault> FaultsOf(string prompt, string answer, bool isCutOff) =>
+        [.. Habits?.FaultsOf(new(prompt, answer)) ?? [], .. isCutOff ? [new(FaultKind.CutOff, "", 1)] : (Fault[])[]];
+
+    /// <param name="likelihood">The answer's mean log-probability per token.</param>
+    public Grade GradeOf(List<Fault> faults, double likelihood) =>
+        new([Weights.Likelihood * likelihood - faults.Sum(Weights.CostOf)]) { Remark = Describe(faults) };
+
+    private static string Describe(FaultKind kind, string subjects) => kind switch
+    {
+        FaultKind.Missing => $"missing: {subjects}",
+        FaultKind.Contradicted => $"wrong: {subjects}",
+        FaultKind.Unsupported => $"not in the row: {subjects}",
+        FaultKind.Repeated => $"repeated: {subjects}",
+        FaultKind.Phrasing => $"unusual wording: {subjects}",
+        FaultKind.Copied => "copies the row",
+        _ => "cut off",
+    };
+}

@@ -1,0 +1,44 @@
+using SelfJudge.Preferences.Learning;
+using SelfJudge.Preferences.Tournaments;
+
+namespace SelfJudge.Preferences.Methods;
+
+/// <summary>The stages that teach a task. The rates are for a model of 135M parameters.</summary>
+internal static class TaskStages
+{
+    private static readonly OptimizerRecipe Optimizer =
+        new() { Beta2 = 0.98, MaxTokensPerBatch = 1024, SharePrefixes = true };
+
+    public static StageRecipe Sft { get; } = new()
+    {
+        Name = "SFT",
+        Method = StageMethod.Sft,
+        Adapter = new() { R = 16, Alpha = 32, Targets = ["all-linear"] },
+        PolicyExamples = 4,
+        LearningRate = 1e-3,
+        Schedule = DecayShape.Cosine,
+        Warmup = 0.05,
+        Optimizer = Optimizer,
+        CheckpointEvery = 16,
+    };
+
+    /// <summary>Self-play after a supervised stage, whose frozen model is its judge and its reference.</summary>
+    public static StageRecipe SelfJudge(StageRecipe sft) => new()
+    {
+        Name = "Self-Judge",
+        Method = StageMethod.SelfJudge,
+        From = sft.Name,
+        Steps = 48,
+        Prompts = 4,
+        Samples = 7,
+        Branch = 1,
+        Triplets = TripletPattern.BestAgainstFirst,
+        Loss = new() { NllWeight = 1 },
+        Replay = 1,
+        LearningRate = 0.4 * sft.LearningRate,
+        Schedule = DecayShape.Cosine,
+        Warmup = 0.15,
+        Optimizer = sft.Optimizer,
+        CheckpointEvery = 4,
+    };
+}

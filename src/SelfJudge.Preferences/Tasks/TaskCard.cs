@@ -1,0 +1,31 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using SelfJudge.Preferences.Faithfulness;
+using SelfJudge.Preferences.Sampling;
+using SelfJudge.Preferences.Serialization;
+
+namespace SelfJudge.Preferences.Tasks;
+
+/// <summary>All that a model needs beside its weights to do the job that it was taught.</summary>
+/// <param name="Labels">The only answers that it may give; null if there are others.</param>
+/// <param name="Schema">The JSON schema that its answers are held to; null if they are no JSON.</param>
+internal sealed record TaskCard(TaskRecipe Task, SamplingOptions Sampling, FaithfulnessScore Judge, string[]? Labels,
+    string? Schema)
+{
+    private const int UsualSamples = 5;
+
+    private static readonly JsonSerializerOptions Json = new(JsonStyle.Strict)
+    {
+        Converters = { new JsonStringEnumConverter(JsonNamingPolicy.SnakeCaseLower) },
+    };
+
+    /// <summary>The size of a batch's tournaments. Where words cannot be checked, the greedy answer stands.</summary>
+    [JsonIgnore]
+    public int Samples => Judge.Habits is null ? 1 : UsualSamples;
+
+    /// <exception cref="JsonException">The text is no card.</exception>
+    public static TaskCard FromJson(string json) =>
+        JsonSerializer.Deserialize<TaskCard>(json, Json) ?? throw new JsonException("it is empty");
+
+    public string ToJson() => JsonSerializer.Serialize(this, Json);
+}

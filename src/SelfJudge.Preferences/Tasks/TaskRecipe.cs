@@ -1,0 +1,88 @@
+using System.Text.Json;
+using SelfJudge.Preferences.Data;
+using SelfJudge.Preferences.Serialization;
+using SelfJudge.Preferences.Settings;
+using SelfJudge.Preferences.Templates;
+
+namespace SelfJudge.Preferences.Tasks;
+
+/// <summary>What the answers of a task are.</summary>
+public enum AnswerKind
+{
+    /// <summary>Free texts, of which many may be right.</summary>
+    Text,
+
+    /// <summary>One of the examples' answers.</summary>
+    Label,
+
+    /// <summary>A JSON object or list.</summary>
+    Json,
+
+    /// <summary>A few words or a number, of which only one is right.</summary>
+    Value,
+}
+
+/// <summary>A job that a run learns from examples.</summary>
+public sealed record TaskRecipe
+{
+    [Setting("The column to fill. Rows that have it are examples, and the others are prompts. Without this key, the "
+        + "data has prompts with single answers.")]
+    public string? Fill { get; init; }
+
+    [Setting("The columns that make a row's record, in the order in which the model sees them.")]
+    public IReadOnlyList<string> From { get; init; } = [];
+
+    [Setting("Other columns, which a row that is sent as JSON may have.")]
+    public IReadOnlyList<string> Ignored { get; init; } = [];
+
+    [Setting("The system message of prompts that have none.")]
+    public string? System { get; init; }
+
+    [Setting("What the answers are. Labels and JSON are held to their form. All but texts are measured by accuracy.")]
+    public AnswerKind Answers { get; init; }
+
+    [Setting("The share of the examples on which the run checks itself, up to 200.", AtLeast = 0, AtMost = 0.5)]
+    public double HeldOut { get; init; } = 0.2;
+
+    /// <summary>Columns match whatever their case.</summary>
+    internal static StringComparer Columns => StringComparer.OrdinalIgnoreCase;
+
+    /// <summary>A row's own spelling of a column; null if it lacks it.</summary>
+    internal static string? NameIn(IReadOnlyCollection<string> columns, string column) =>
+        columns.Contains(column) ? column : columns.FirstOrDefault(name => Columns.Equals(name, column));
+
+    /// <summary>A cell's text; empty if the row lacks it.</summary>
+    internal static string CellOf(JsonElement row, string column) =>
+        row.Value(NameIn(row.Columns(), column) ?? column) switch
+        {
+            null => "",
+            { ValueKind: JsonValueKind.String } text => text.GetString()!.ReplaceLineEndings("\n").Trim(),
+            { } value => JsonSerializer.Serialize(value, JsonStyle.Unescaped),
+        };
+
+    /// <summary>A row as the model sees it. A single column needs no name.</summary>
+    internal string RecordOf(JsonElement row) => From is [var only] ? CellOf(row, only)
+        : string.Join("; ", from column in From
+                            let cell = CellOf(row, column)
+                            where cell != ""
+                            select $"{column}: {cell}");
+
+    internal IReadOnlyList<Turn> WithSystem(IReadOnlyList<Turn> prompt) =>
+        System is null || prompt.Any(turn => turn.Role == Role.System) ? prompt
+            : [new(Role.System, System) { VariablesJson = prompt[0].VariablesJson }, .. prompt];
+
+    /// <summary>A dialogue as the model was taught it. Its last message may be a row as a JSON object.</summary>
+    /// <exception cref="ArgumentException">Such a row has a column that the task does not know.</exception>
+    internal IReadOnlyList<Turn> Asked(IReadOnlyList<Turn> prompt)
+    {
+        if (Fill is null || AnswerShapes.JsonOf(prompt[^1].Content) is not { ValueKind: JsonValueKind.Object } row
+            || From is [var only] && NameIn(row.Columns(), only) is null)
+            return WithSystem(prompt);
+        // An empty cell may be left out, so only a stranger in its place shows that a name is misspelled.
+        var strangers = row.Columns().Except([.. From, .. Ignored, Fill], Columns).ToList();
+        if (strangers.Count > 0 && From.Except(row.Columns(), Columns).Any() || RecordOf(row) == "")
+            throw new ArgumentException((strangers is [var first, ..] ? $"the model knows no column \"{first}\""
+                : "the row is empty") + $": give a row with {string.Join(", ", From)}");
+        return WithSystem([.. prompt.SkipLast(1), prompt[^1] with { Content = RecordOf(row) }]);
+    }
+}
