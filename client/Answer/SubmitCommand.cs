@@ -93,11 +93,12 @@ internal sealed class SubmitCommand
         var form = AnswerFile.FormOf(file, parse.GetValue(_short));
         using var prompts = await PromptFile.Open(parse.GetValue(_prompts)!, parse.GetValue(_columns), cancellation);
         var resolved = new Lazy<SubmittedModel>(() => ModelOf(parse, graders));
-        // A model that is at hand may know the columns. Any other is fetched only for a file that can be read.
-        if (File.Exists(prompts.Location) && NamedModel.IsLocal(parse.GetValue(_model)))
+        // A task's model knows the columns. Any other model is fetched only for a file that can be read.
+        if (NamedModel.HasTask(parse.GetValue(_model)))
             prompts.Taught = resolved.Value.Card?.Task;
         prompts.Check(() => resolved.Value);
         var model = resolved.Value;
+        prompts.Taught ??= model.Card?.Task;
         var rows = prompts.Read(model).ToList();
         GraderSet.CheckRows(graders, BatchPrompt.Asked(rows));
         var submission = new Submission(rows.ConvertAll(row => row.ToTurns()), model, model.Sampling,

@@ -1,5 +1,4 @@
 using SelfJudge.SystemTests.Processes;
-using SelfJudge.Tests.Shared;
 
 namespace SelfJudge.SystemTests;
 
@@ -138,7 +137,7 @@ public sealed partial class ErrorTests : IDisposable
             + "; --columns prompt=NAME takes another column", "train",
             "--recipe", SmallRun.Recipe("self-judge-trial.yaml"), "--model", Model(), "--set", $"data.prompts={prompts}", "--out", Run);
         _folder.Write("prompts.jsonl", """{"prompt": "where does the dog live ?""");
-        await AssertFails($"{prompts}:1: *", "submit", prompts, "--model", TestData.Path("llama"), "--out", Run);
+        await AssertFails($"{prompts}:1: *", "submit", prompts, "--model", _folder["model"], "--out", Run);
     }
 
     [Fact]

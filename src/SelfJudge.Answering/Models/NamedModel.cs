@@ -58,12 +58,13 @@ internal static class NamedModel
         };
     }
 
-    /// <summary>Whether a model is at hand, so that looking at it downloads nothing.</summary>
-    public static bool IsLocal(string? named) =>
-        named is null || Path.Exists(named) || RunNames.TryFind(named) is not null;
+    /// <summary>Whether a model on this disk has learned a task from examples. This downloads nothing.</summary>
+    public static bool HasTask(string? named) => (named ?? FindNewestRun()) is { } path
+        && (File.Exists(Path.Combine(CheckpointExport.FolderOf(path) ?? path, TaskFile.Name))
+            || File.Exists(RunNames.TryFind(path)?.Examples));
 
     /// <exception cref="UserError">There is no completed run.</exception>
-    public static string NewestRun() => RunNames.All().LastOrDefault(r => File.Exists(new RunFolder(r).Result))
+    public static string NewestRun() => FindNewestRun()
         ?? throw new UserError("there is no completed run under runs/: name a model with --model RUN or --model DIR");
 
     /// <summary>The last part of a model's path or name.</summary>
@@ -75,6 +76,8 @@ internal static class NamedModel
         ? "the folder holds no model (config.json), no adapter (adapter_config.json) and no run (recipe.yaml)"
         : $"{(File.Exists(named) ? "is a file" : "there is no such folder or run")}; name the folder of a model, of an adapter or of a "
             + $"run, or a run under {RunNames.Root}/, which 'runs' lists"));
+
+    private static string? FindNewestRun() => RunNames.All().LastOrDefault(r => File.Exists(new RunFolder(r).Result));
 
     private static SubmittedModel ResolveModel(string? named, string? dialogueTemplate, string? judgeTemplate, string? option)
     {
