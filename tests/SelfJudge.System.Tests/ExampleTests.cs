@@ -45,6 +45,8 @@ public sealed partial class ExampleTests : IAsyncDisposable
         await Succeed("submit", "later.csv", "--model", "shop/adapter", "--samples", "1", "--short", "--out",
             "a.jsonl");
         Assert.Equal(["mine", .. filled[81..]], Cells("a.jsonl", "LABEL"));
+        await Succeed("submit", "later.csv", "--model", "shop/checkpoints/step-5", "--short", "--out", "c.jsonl");
+        Assert.Equal("mine", Cells("c.jsonl", "LABEL")[0]);
 
         await Succeed("submit", "later.csv", "--model", "shop", "--learn", "next", "--out", "b.jsonl");
         Assert.Equal("mine", Cells("b.jsonl", "answer")[0]);

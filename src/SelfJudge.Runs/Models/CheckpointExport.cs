@@ -23,6 +23,9 @@ public static partial class CheckpointExport
             return null;
         var recipe = run.LoadRecipe();
         var stage = recipe.Stages.Where((_, i) => recipe.Stages.Take(i).Sum(s => (long)s.Steps) < step).LastOrDefault(recipe.Stages[0]);
+        var first = recipe.Stages[0];
+        var task = recipe.Task is null ? null : TaskFile.Find(run.OutputOf(recipe, first))
+            ?? throw new CheckpointException($"{file} has no task until stage {first.Name} has ended: name it then");
         var snapshot = new CheckpointStore(run.Checkpoints, 0).Read(step);
         var start = RunModels.Chain(run.Id, recipe, run, stage.From)[0].Folder;
         Directory.CreateDirectory(Path.GetDirectoryName(target)!);
@@ -41,7 +44,9 @@ public static partial class CheckpointExport
 
         void WriteJudge()
         {
-            if (!stage.Spec.TeachesJudging && ProbeFile.Find(run.Path) is { } probe)
+            if (task is not null)
+                TaskFile.Write(target, task);
+            else if (!stage.Spec.TeachesJudging && ProbeFile.Find(run.Path) is { } probe)
                 ProbeFile.Write(target, probe);
             else
                 JudgeCard.Write(target, recipe.TemplatesOf(stage));
