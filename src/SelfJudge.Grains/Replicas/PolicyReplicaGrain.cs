@@ -126,7 +126,7 @@ public sealed class PolicyReplicaGrain(IModelHost host) : Grain, IPolicyReplicaG
         {
             Watcher = writer,
             Salt = PrefixCache.SaltOf(request.CacheSalt),
-            Chooser = steered is null ? null : steered.NewChooser,
+            ChooserOf = steered is null ? null : steered.NewChooser,
         };
         return HostCalls.WithBackOff(host.Time, () => host.SampleAsync(request.Model, prompt, null, cancellation), cancellation);
     }, cancellation);

@@ -21,15 +21,12 @@ internal sealed class SteeredDraws
     private readonly GrammarState? _start;
     private readonly Func<CallWatch>? _newWatch;
     private readonly float[] _logits;
-    private readonly int _samples;
-    private int _choosers;
 
     /// <exception cref="ArgumentException">A biased token or the schema is wrong, or the begun answer does not fit the schema.</exception>
     public SteeredDraws(ReplyRequest request, ReplyWriter writer, TextTokenizer tokenizer, DecoderConfig config)
     {
         _steering = request.Steering!;
         _options = request.Sampling;
-        _samples = request.Seeds.Count;
         _spelled = new SpelledTokens(request, tokenizer);
         _ends = [.. config.EosTokenIds.Where(id => (uint)id < config.VocabSize)];
         _prompt = [.. writer.Prompt.Where(id => (uint)id < config.VocabSize)];
@@ -51,8 +48,7 @@ internal sealed class SteeredDraws
             _start = ChoiceGrammar.Start(choices);
     }
 
-    /// <summary>The host asks for one for each sample, in their order.</summary>
-    public ITokenChooser NewChooser() => new Chooser(this, _options.OfSample(_choosers++ % _samples));
+    public ITokenChooser NewChooser(int sample) => new Chooser(this, _options.OfSample(sample));
 
     private void Penalize(Dictionary<int, int> counts)
     {

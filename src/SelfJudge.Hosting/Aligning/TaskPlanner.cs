@@ -93,7 +93,7 @@ internal sealed class TaskPlanner(AlignOptions options, List<string> files, Clus
             Task = recipe.Task! with { Answers = kind, System = recipe.Task.System ?? common },
             Judge = recipe.Judge with { Form = isChecked ? JudgeForm.Faithfulness : null },
             Sampling =
-                new(Temperature: 1, TopP: 1, TopK: 40, MaxNewTokens: 16 + longest * 3 / 2) { GreedyFirst = true },
+                new(Temperature: 0.7, TopP: 1, TopK: 40, MaxNewTokens: 16 + longest * 3 / 2) { GreedyFirst = true },
         };
     }
 

@@ -47,9 +47,9 @@ internal sealed class BatchRunner(ModelHostOptions options, HostDevice device, M
         }
         if (hosted.ChoosingLane is { } choosing)
         {
-            foreach (var w in work.Where(w => w.Job.Request.Chooser is not null))
+            foreach (var w in work.Where(w => w.Job.Request.ChooserOf is not null))
                 choosing.Add(w.Job, hosted.Policy);
-            work = [.. work.Where(w => w.Job.Request.Chooser is null)];
+            work = [.. work.Where(w => w.Job.Request.ChooserOf is null)];
             if (work.Count == 0)
                 return;
         }

@@ -21,7 +21,7 @@ internal sealed class ActiveSample(GenerationJob job, int index, DecoderConfig c
     public int Slot { get; set; }
 
     /// <summary>What draws its tokens; null for the usual draw.</summary>
-    public ITokenChooser? Chooser { get; } = job.Request.Chooser?.Invoke();
+    public ITokenChooser? Chooser { get; } = job.Request.ChooserOf?.Invoke(index);
 
     public bool IsDone { get; set; }
 

@@ -62,7 +62,7 @@ public sealed class GenerationEngine(DecoderModel model, int maxPrefillTokens) :
             return;
         ActiveSample[][] all = [.. jobs.Select(job => Enumerable.Range(0, job.Job.Request.Seeds.Count).Take(job.Samples)
             .Select(index => new ActiveSample(job.Job, index, model.Config)).ToArray())];
-        if (Decoder is not PagedDecoder && jobs.Any(job => job.Job.Request.Chooser is not null))
+        if (Decoder is not PagedDecoder && jobs.Any(job => job.Job.Request.ChooserOf is not null))
             throw new InvalidOperationException("this engine draws on the device, so a request with a chooser must go to a model host");
         Decoder.Seat(all);
         _samples.AddRange(all.SelectMany(samples => samples));

@@ -23,6 +23,9 @@ public sealed record SamplePrompt(int[] Prompt, IReadOnlyList<ulong> Seeds, Samp
     /// <summary>Creates each sample's token chooser; null for the default. With one, a GPU sends each step's logits to the host.</summary>
     public Func<ITokenChooser>? Chooser { get; init; }
 
+    /// <summary>The same for choosers that depend on the sample's index.</summary>
+    internal Func<int, ITokenChooser>? ChooserOf { get => field ?? (Chooser is null ? null : _ => Chooser()); init; }
+
     /// <summary>What stands before its tokens in the prefix cache; see <see cref="PrefixCache.SaltOf"/>.</summary>
     internal int[] Salt { get; init; } = [];
 

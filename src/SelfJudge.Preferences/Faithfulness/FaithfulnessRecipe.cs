@@ -11,7 +11,7 @@ public sealed record FaithfulnessRecipe
     [Setting("The cost of each missing word of the record that most examples keep.", AtLeast = 0, AtMost = 100)]
     public double Missing { get; init; } = 12;
 
-    [Setting("The cost of a yes for a no, or of a no for a yes.", AtLeast = 0, AtMost = 100)]
+    [Setting("The cost of a yes for a no, or of a value in another column's place.", AtLeast = 0, AtMost = 100)]
     public double Contradicted { get; init; } = 12;
 
     [Setting("The cost of a word that the examples use only for other records, or never.", AtLeast = 0, AtMost = 100)]
@@ -21,7 +21,7 @@ public sealed record FaithfulnessRecipe
     public double Repeated { get; init; } = 3;
 
     [Setting("The cost of two known words that no example puts side by side.", AtLeast = 0, AtMost = 100)]
-    public double Phrasing { get; init; } = 0.3;
+    public double Phrasing { get; init; } = 1.5;
 
     internal double CostOf(Fault fault) => fault.Certainty * fault.Kind switch
     {

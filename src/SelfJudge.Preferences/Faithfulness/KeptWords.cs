@@ -55,17 +55,22 @@ internal sealed record KeptWords(int Examples, Dictionary<string, int> Asked, Di
     // Demanding a column's name beside its value would teach phrases such as "a rating of low".
     private IEnumerable<(RecordCell Cell, Word Word, double Share)> Expected(RecordText record) =>
         from cell in record.Cells
-        from word in IsSpelled(cell) ? cell.ValueWords : [.. cell.NameWords, .. cell.ValueWords]
+        from asked in IsSpelled(cell) ? cell.ValueWords : [.. cell.NameWords, .. cell.ValueWords]
+        let word = asked with { Occurrence = asked.Occurrence - NamesBefore(asked, record) }
         let first = ShareKept(word.Stem, OfNew(cell))
         let share = word.Occurrence == 1 ? first : ShareKept(word.Term, first)
         where share > 0.5
         select (cell, word, share);
 
+    // "food: fast food" asks for that word once.
+    private int NamesBefore(Word word, RecordText record) => record.Cells.Where(IsSpelled)
+        .Sum(cell => cell.NameWords.Count(name => name.Stem == word.Stem && name.Start < word.Start));
+
     private double OfNew(RecordCell cell) =>
         KeptOfNew.TryGetValue(cell.Column, out var own) ? own : KeptOfNew.Values.DefaultIfEmpty().Average();
 
-    // Unlike "the" and "of", which texts use whatever their record says.
-    private bool IsOfRecords(string stem) =>
+    /// <summary>False for words such as "the" and "of", which texts use whatever their record says.</summary>
+    public bool IsOfRecords(string stem) =>
         Added.GetValueOrDefault(stem) <= 0.3 * (Examples - Asked.GetValueOrDefault(stem));
 
     private static Dictionary<string, int> Count(IEnumerable<string> terms) => terms.CountBy(t => t).ToDictionary();

@@ -24,11 +24,14 @@ internal sealed record Phrasing(Dictionary<string, Dictionary<string, int>> Befo
             if (Before.ContainsKey(first.Stem) && Before.TryGetValue(second.Stem, out var seen)
                 && !seen.ContainsKey(first.Stem) && !text.Record.Text.Contains(text.Text[first.Start..second.End]))
             {
-                // Good and Turing: a new neighbour is about as likely as all that were seen only once.
-                var chanceOfNew = (seen.Values.Count(count => count == 1) + 1.0) / (seen.Values.Sum() + 1);
+                var followers = Before.Values.Select(before => before.GetValueOrDefault(first.Stem));
+                var chanceOfNew = Math.Max(ChanceOfNew([.. seen.Values]), ChanceOfNew([.. followers]));
                 yield return new(FaultKind.Phrasing, $"{first.Text} {second.Text}", 1 - chanceOfNew);
             }
     }
+
+    // Good and Turing: a new neighbour is about as likely as all that were seen only once.
+    private static double ChanceOfNew(int[] counts) => (counts.Count(count => count == 1) + 1.0) / (counts.Sum() + 1);
 
     private static IEnumerable<(Word First, Word Second)> Neighbours(Description text) =>
         text.Words.Zip(text.Words.Skip(1))

@@ -24,7 +24,9 @@ public enum TripletPattern
     /// <summary>The champion against the weakest completion. With a pointwise judge, that is the one with the lowest grade.</summary>
     BestAgainstWorst,
 
-    /// <summary>The champion against the first completion, or against the weakest if the first is as good.</summary>
+    /// <summary>
+    /// The champion against the first completion, or against the weakest if the first is about as good.
+    /// </summary>
     BestAgainstFirst,
 }
 
@@ -37,6 +39,9 @@ public readonly record struct Preference(int Match, int Chosen, int Rejected);
 /// <summary>Extracts preferences from a played bracket.</summary>
 public static class TripletSelection
 {
+    // In log-odds. Rejecting a first answer that is nearly as good as the champion would unlearn what is right.
+    private const double ClearGap = 1;
+
     /// <summary>The maximum number of preferences from a bracket with the given number of completions.</summary>
     public static int MostOf(TripletPattern pattern, int completions) => pattern switch
     {
@@ -107,7 +112,7 @@ public static class TripletSelection
         if (pattern is TripletPattern.FirstLoser or TripletPattern.AllFirstLosers)
             return FirstLosers(bracket, pattern);
         var behind = BehindChampion(bracket);
-        return pattern == TripletPattern.BestAgainstFirst && behind[0] > 0 ? [0]
+        return pattern == TripletPattern.BestAgainstFirst && behind[0] > ClearGap ? [0]
             : behind.Max() > 0 ? [Array.IndexOf(behind, behind.Max())] : [];
     }
 
