@@ -16,7 +16,7 @@ internal sealed class AlignCommand
 {
     private readonly Option<string> _model = new("--model")
     {
-        Description = "The model to align: a Hugging Face folder or name. A run is continued, with its judge.",
+        Description = "The model to align: a Hugging Face folder or name. A run with a judge or a task is continued.",
         Required = true,
     };
     private readonly Option<string[]> _data = new("--data")

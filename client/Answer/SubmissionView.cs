@@ -3,6 +3,7 @@ using SelfJudge.Answering;
 using SelfJudge.Answering.Answers;
 using SelfJudge.Client.Train;
 using SelfJudge.Hosting.Sessions;
+using SelfJudge.Preferences.Data;
 
 namespace SelfJudge.Client.Answer;
 
@@ -41,12 +42,14 @@ internal sealed class SubmissionView(Submission submission, string? file, string
         }
 
         var answers = submission.Rows.Count(row => row.IsAsked);
+        var hasOtherErrors = submission.Rows.Any(row => row.Error is not (null or PreferenceFiles.EmptyPrompt));
         var empty = submission.Rows.Count(row => row.Error is not null);
         Say($"{Counted(answers, "answer")} by tournament{(file is null ? "" : $" in {file}")}"
             + (answers + empty < _count ? $", {Counted(_count - answers - empty, "filled cell")} kept" : "")
-            + (empty > 0 ? $", and {Counted(empty, "row")} without a prompt" : "")
+            + (empty > 0 ? $", and {Counted(empty, "row")} {(hasOtherErrors ? "with an error" : "without a prompt")}"
+            : "")
             + (_tally.Prompts > 0 && _tally.Prompts < answers ? $"; the figures are of the last {_tally.Prompts}" : ""));
-        foreach (var line in _tally.Prompts > 0 ? _tally.Lines() : [])
+        foreach (var line in (_tally.Prompts > 0 ? _tally.Lines() : []).Concat(submission.Answers.Summary()))
             Say(line);
         Warn();
         if (submission.IsGraded && _tally.Scored == 0 && _tally.Prompts == answers)

@@ -11,6 +11,7 @@ using SelfJudge.Modeling.Checkpoints;
 using SelfJudge.Modeling.Learning;
 using SelfJudge.Modeling.Tokenizers;
 using SelfJudge.Preferences.Data;
+using SelfJudge.Preferences.Data.Tasks;
 using SelfJudge.Preferences.Learning;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Preferences.Serialization;
@@ -62,6 +63,10 @@ internal static class DataCommand
             else
                 await trial.Run(parse, paths, parse.GetValue(columns), parse.GetValue(seed), parse.GetValue(json),
                     () => NamedModel.Resolve(parse.GetValue(model), parse.GetValue(template), null), cancellation);
+            if (parse.GetValue(columns) is null && !trial.IsAskedFor(parse) && HoldsPrompts(paths[0])
+                && TaskRows.UsualColumns(paths[0]) is { } usual)
+                Notes.Say($"note: 'align' learns the column \"{usual.Chosen}\" as examples. To see them here, add "
+                    + $"--columns prompt={usual.Prompt},chosen={usual.Chosen}");
         });
         return new Command("data", "Work with data sets.") { inspect, DataExportCommand.Create() };
 

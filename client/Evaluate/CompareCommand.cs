@@ -36,7 +36,8 @@ internal static class CompareCommand
             "--prompts")
         {
             Description =
-            "A JSON Lines file whose rows have a \"prompt\", or 'world' for the built-in world's test prompts. The default is the prompts "
+            "A data file whose rows have a \"prompt\", or 'world' for the built-in world's test prompts. The default "
+                + "is the prompts "
             + "of the first file of answers."
         };
         var judge = new JudgeOptions(

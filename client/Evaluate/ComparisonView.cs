@@ -28,7 +28,8 @@ internal static class ComparisonView
                 $"{style.Repetition:0.000}");
         AnsiConsole.Write(styles);
         if (result.Scores is { } scores)
-            Console.WriteLine($"mean score on {scores.Prompts} scored pairs that differ: A {scores.Mean:G4}, B {scores.BaselineMean:G4}");
+            Console.WriteLine($"mean score on {scores.Prompts} of {r.Prompts} prompts: "
+                + $"A {scores.Mean:G4}, B {scores.BaselineMean:G4}");
         else if (r.SwapConsistency is not null)
             Console.WriteLine($"the judge's swap consistency is {r.SwapConsistency:0.000}, its position bias "
                 + $"{r.PositionBias:+0.000;-0.000;0.000}");

@@ -88,7 +88,8 @@ internal sealed class BatchCommands(ClusterAddress cluster, string id, bool take
             ResultLines.CheckName(path);
         var form = batch.Endpoint is null ? AnswerFile.FormOf(path, isShort) : AnswerForm.Full;
         batch = waits ? await Follow(grains, batch, Console.Error, cancellation) : batch;
-        var file = await AnswerFile.Of(path, form, grains.PromptsOf(batch), KeepsSeparator);
+        var prompts = batch.Endpoint is null ? grains.PromptsOf(batch) : AsyncEnumerable.Empty<BatchPrompt>();
+        var file = await AnswerFile.Of(path, form, prompts, KeepsSeparator);
         await Write(grains.LinesOf(batch, file), id, path, file, cancellation);
         file.Finish();
         var rest = batch.State switch
@@ -102,6 +103,8 @@ internal sealed class BatchCommands(ClusterAddress cluster, string id, bool take
             .WriteLineAsync($"{batch.Done} of {batch.Total} results are {(path is null ? "done" : $"in {path}")}{rest}");
         if (!batch.IsActive && batch.Summary is not null)
             Notes.Say(batch.Summary);
+        foreach (var line in file.Summary())
+            Notes.Say(line);
         Warn(batch);
         CheckHasNotFailed(batch);
         return batch.Done < batch.Total ? RunExecutor.Cancelled : RunExecutor.Succeeded;

@@ -38,6 +38,8 @@ internal static class FilledResults
         await (path is null ? Console.Error : Console.Out).WriteLineAsync(
             $"the model filled {rows.Count(row => row.Prompt.IsAsked)} of the {rows.Count} rows"
             + (path is null ? "" : $" in {path}"));
+        foreach (var line in file.Summary())
+            Console.WriteLine(line);
         return RunExecutor.Succeeded;
     }
 

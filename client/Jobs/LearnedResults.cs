@@ -54,6 +54,8 @@ internal sealed class LearnedResults(LearningBatch batch)
             : $"; the batch has stopped, so no more will come without: {resume}";
         await (path is null ? Console.Error : Console.Out)
             .WriteLineAsync($"{done} of {all} results are {(path is null ? "done" : $"in {path}")}{rest}");
+        foreach (var line in file.Summary())
+            Notes.Say(line);
         if (status?.State == RunState.Failed)
             throw new UserError($"run {Folder.Name} failed: {status.Message}\nfix the cause, then go on with: {resume}");
         if (StoredWatch.OfLastStage(Folder, batch.Recipe).Warning is { } warning)

@@ -25,6 +25,7 @@ internal static class DataReference
             An extra column can turn such rows into pairs. `rejected_response`, `rejected_messages` or `rejected` holds a worse answer.
             `label` or `kto_tag` (true or false, 1 or 0, also as text) says whether the answer is good. A good answer is paired with a
             bad one to the same prompt, or learned alone if there is none. A bad answer is never learned.
+            In the KTO layout, good answers are learned alone only if the data has no pair at all.
 
             ## Turns, folders and tables
 
@@ -45,7 +46,10 @@ internal static class DataReference
             | a table | It needs a header line, commas, semicolons or tabs, and UTF-8 or UTF-16. A file with tabs needs no quoting. |
             | a title, a repeated header, or a `#` line too short to be a row | It is left out and named. |
             | a table of one column | Each unquoted line is one cell. |
-            | a workbook | The first sheet with known columns is read. |
+            | a workbook | The first sheet with known columns is read. Dates become ISO 8601. |
+            | a number with a format, such as `15%` | A task reads what the sheet shows. Other runs read `0.15`. |
+            | an error cell, such as `#N/A` | Its row is left out, or gets an `error`. A recipe needs `revision: 6`. |
+            | the results of `submit` | The apostrophe that guards a text from a spreadsheet is removed. |
             | responses that are equal once cut to the model's length | `dpo` and `rm` skip and count the pair. |
 
             ## Other columns

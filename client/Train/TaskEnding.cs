@@ -15,7 +15,7 @@ internal static class TaskEnding
         var task = result.Task!;
         var headline = Headline.Of(result);
         var next = task.Filled > 0
-                ? $"{Amounts.Count(task.Filled, "cell")} filled: "
+                ? $"{Amounts.Count(task.Filled, "cell")} filled, {task.ToCheck} to check: "
                 + $"{PastedCommand.Of("results", run, "--out", "filled.csv")}"
             : recipe is { ChecksFaithfulness: true, Stages: [{ Spec.IsRollout: false }] }
                 ? $"self-play needs blank rows: {PastedCommand.Of("submit", "ROWS", "--model", run, "--learn", "NEW")}"

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using SelfJudge.Preferences.Data;
+using SelfJudge.Preferences.Data.Tasks;
 
 namespace SelfJudge.Answering.Answers;
 
@@ -15,8 +16,8 @@ internal enum AnswerForm { Full, Short, Csv, Packed }
 /// <param name="columns">The columns of all rows of the input.</param>
 internal sealed partial class AnswerFile(string? path, AnswerForm form, IReadOnlyList<string> columns)
 {
-    private readonly string _job = Free("job", columns);
-    private readonly string _error = Free("error", columns);
+    private readonly string _job = ResultColumns.Free(ResultColumns.Job, columns);
+    private readonly string _error = ResultColumns.Free(ResultColumns.Error, columns);
     private PackedAnswers? _packed;
 
     public AnswerForm Form => form;
@@ -32,14 +33,17 @@ internal sealed partial class AnswerFile(string? path, AnswerForm form, IReadOnl
 
     private bool HasErrors { get; init; }
 
-    private string AnswerColumn => field ??= Shape.Fill ?? Free("answer", columns);
+    private string AnswerColumn => field ??= Shape.Fill ?? ResultColumns.Free(ResultColumns.Answer, columns);
+
+    private RatingColumns Ratings => field ??= new(Shape, columns);
 
     // A column to fill keeps its place among the input's.
     private string[] Leading => field ??= [.. columns.TakeWhile(column => column != AnswerColumn)];
 
     private IEnumerable<string> Trailing => columns.Skip(Leading.Length + 1);
 
-    private string[] Names => [.. Leading, AnswerColumn, .. Trailing, .. HasErrors ? [_error] : (string[])[], _job];
+    private string[] Names =>
+        [.. Leading, AnswerColumn, .. Trailing, .. Ratings.Names, .. HasErrors ? [_error] : (string[])[], _job];
 
     /// <summary>The form that a file has already, or else the one that its name and the user ask for.</summary>
     /// <exception cref="UserError">The name promises a format that is not written.</exception>
@@ -64,21 +68,26 @@ internal sealed partial class AnswerFile(string? path, AnswerForm form, IReadOnl
     public static async Task<AnswerFile> Of(string? path, AnswerForm form, IAsyncEnumerable<BatchPrompt> prompts,
         bool? keepsSeparator = null)
     {
-        var input = await InputTable.Of(form == AnswerForm.Full ? prompts.Take(0) : prompts, form == AnswerForm.Packed);
+        var input = await InputTable.Of(form == AnswerForm.Full ? prompts.Take(path is null ? 0 : 1) : prompts,
+            form == AnswerForm.Packed);
+        if (input.Shape.IsScored && form != AnswerForm.Full && WasBegunWithoutScores(path, input))
+            input = input with { Shape = input.Shape with { IsScored = false } };
         if (form == AnswerForm.Csv && path is not null)
             return OfCsv(path, input, keepsSeparator);
         var file = Of(path, form, input, form == AnswerForm.Short ? ColumnsOfLines(path, input) : input.Columns, ',');
         if (form == AnswerForm.Packed)
-            file._packed = new PackedAnswers(path!, file.Names, file.Leading.Length, input, file.LineOf);
+            file._packed = new PackedAnswers(path!, file.Names, input, file.LineOf);
         return file;
     }
 
     public string LineOf(BatchPrompt prompt, PromptResult result) =>
-        form == AnswerForm.Full ? result.ToJson() : LineOf(prompt, result.Response ?? result.Answer, result.Job);
+        form == AnswerForm.Full ? result.ToJson()
+        : LineOf(prompt, result.Response ?? result.Answer, Ratings.ValuesOf(result), result.Job);
 
     /// <summary>Whether a line in a short form is this job's answer to this prompt.</summary>
     public bool IsAnswer(string line, BatchPrompt prompt, string job) =>
         Comparable(line).StartsWith(Comparable(Before(prompt)), StringComparison.Ordinal)
+        && Comparable(line).Contains(Comparable(Joined(Cells(prompt, Trailing))), StringComparison.Ordinal)
         && Comparable(line).EndsWith(Comparable(After(prompt, job)), StringComparison.Ordinal);
 
     /// <summary>A line without what may differ in a file of the same answers.</summary>
@@ -128,6 +137,28 @@ internal sealed partial class AnswerFile(string? path, AnswerForm form, IReadOnl
     /// <summary>Packs the lines so far into the file, if it is of a format that cannot be appended to.</summary>
     public void Finish() => _packed?.Finish();
 
+    /// <summary>Sums up the scores and reviews of all rows in the finished file.</summary>
+    public IEnumerable<string> Summary() => path is null || Ratings.Names.Count == 0 ? []
+        : (form == AnswerForm.Full ? new RatingColumns(Shape, []) : Ratings).Summary(
+            form != AnswerForm.Csv ? Lines(() => null).Select(line => JsonElement.Parse(line))
+            : RowFiles.DataOf(path, RowLayouts.OfTable(_job)).Select(row => row.Value.GetValueOrDefault()));
+
+    // Earlier versions wrote no scores, and their files go on so.
+    private static bool WasBegunWithoutScores(string? path, InputTable input)
+    {
+        var score = ResultColumns.Free(ResultColumns.Score, input.Columns);
+        var job = ResultColumns.Free(ResultColumns.Job, input.Columns);
+        string[] files = path is null ? [] : [PackedAnswers.JournalOf(path), path];
+        if (Array.Find(files, file => new FileInfo(file) is { Exists: true, Length: > 0 }) is not { } begun)
+            return false;
+        if (FirstJsonLine(begun) is [_, ..] first)
+            return ShortRow().IsMatch(first) && !first.Contains($",{Json(score)}:", StringComparison.Ordinal);
+        var names = RowFiles.Ends(begun, ".csv", ".tsv")
+            ? [.. CsvDialect.Recognize(begun, RowLayouts.OfTable(job))?.Header.Record.Cells ?? []]
+            : SheetRows.ColumnsOf(SheetRows.Whole(begun, new DataReport(), job).Take(1));
+        return names.Contains(job) && !names.Contains(score);
+    }
+
     private static AnswerFile Of(string? path, AnswerForm form, InputTable input, List<string> columns, char separator) =>
         new(path, form, columns) { Shape = input.Shape with { Separator = separator }, HasErrors = input.HasErrors };
 
@@ -157,9 +188,6 @@ internal sealed partial class AnswerFile(string? path, AnswerForm form, IReadOnl
     private static string FirstJsonLine(string? path) =>
         File.Exists(path) && TextRows.HoldsJson(path) ? File.ReadLines(path).First() : "";
 
-    public static string Free(string name, IReadOnlyList<string> taken) =>
-        taken.Contains(name, StringComparer.OrdinalIgnoreCase) ? Free($"model_{name}", taken) : name;
-
     private static string Json<T>(T value) => JsonSerializer.Serialize(value, PromptResult.Json);
 
     [GeneratedRegex("""\A\{.*job":"[0-9a-f]{16}"\}\z""")]
@@ -188,20 +216,25 @@ internal sealed partial class AnswerFile(string? path, AnswerForm form, IReadOnl
             .Select(c => $"{Json(c.Name)}:{Json(c.Value)}");
     }
 
-    private string LineOf(BatchPrompt prompt, string answer, string job)
+    // The cells of a packed file's row, in the order of the names.
+    private string LineOf(BatchPrompt prompt, string[] cells) => LineOf(prompt, cells[Leading.Length],
+        Ratings.ValuesOf(cells.Skip(Leading.Length + 1 + Trailing.Count())), cells[^1]);
+
+    private string LineOf(BatchPrompt prompt, string answer, IEnumerable<object?> ratings, string job)
     {
         var value = (prompt.Given is null ? null : InputTable.RowOf(prompt).Value(AnswerColumn))
             ?? JsonSerializer.SerializeToElement(Shape.Fill is null ? answer : answer.Trim());
         var cell = form == AnswerForm.Csv ? CsvCells.Of(value, Shape.Separator) : Json(value);
-        return Before(prompt) + cell + After(prompt, job);
+        var middle = Cells(prompt, Trailing).Concat(Ratings.Names.Zip(ratings, Own));
+        return Before(prompt) + cell + Joined(middle) + After(prompt, job);
     }
 
-    private string After(BatchPrompt prompt, string job)
-    {
-        var cells = Cells(prompt, Trailing).Concat(HasErrors ? [Own(_error, prompt.Error)] : []).Append(Own(_job, job));
-        return string.Concat(cells.Select(cell => Shape.Separator + cell)) + (form == AnswerForm.Csv ? "" : "}");
+    private string After(BatchPrompt prompt, string job) =>
+        Joined(HasErrors ? [Own(_error, prompt.Error), Own(_job, job)] : [Own(_job, job)])
+        + (form == AnswerForm.Csv ? "" : "}");
 
-        string Own(string name, string? text) =>
-            form == AnswerForm.Csv ? Cell(text ?? "") : $"{Json(name)}:{Json(text)}";
-    }
+    private string Joined(IEnumerable<string> cells) => string.Concat(cells.Select(cell => Shape.Separator + cell));
+
+    private string Own(string name, object? value) => form != AnswerForm.Csv ? $"{Json(name)}:{Json(value)}"
+        : value is string or null ? Cell($"{value}") : Json(value);
 }

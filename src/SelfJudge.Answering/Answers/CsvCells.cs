@@ -14,8 +14,7 @@ internal static partial class CsvCells
 
     public static string Of(string text, char separator)
     {
-        var isFormula = text.TrimStart() is ['=' or '+' or '-' or '@', ..] || text is ['\t' or '\r', ..];
-        text = isFormula && !IsNegativeNumber(text) ? $"'{text}" : text;
+        text = FormulaGuard.IsNeeded(text) && !IsNegativeNumber(text) ? $"'{text}" : text;
         // Many readers of tabs know no quotes.
         return separator == '\t' && !text.AsSpan().ContainsAny("\t\r\n\"".AsSpan()) ? text
             : $"\"{text.Replace("\"", "\"\"", StringComparison.Ordinal)}\"";

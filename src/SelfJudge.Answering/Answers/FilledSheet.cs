@@ -9,14 +9,14 @@ internal sealed class FilledSheet(RunFolder run)
     public IEnumerable<(BatchPrompt Prompt, PromptResult Result)> Results()
     {
         var job = Answerer.HashOf(File.ReadAllText(run.Recipe));
-        foreach (var (index, (row, sample)) in TaskLogs.ReadFilled(run).Index())
+        var card = TaskLogs.CardOf(run, run.LoadRecipe())
+            ?? throw new UserError($"{run.Examples} is gone: put it back, or submit the sheet to this run");
+        var rows = TaskLogs.ReadFilled(run).ToList();
+        foreach (var (index, prompt) in BatchPrompt.OfRows(rows.Select(filled => filled.Row)).Index())
         {
-            var prompt = BatchPrompt.Of(row, index);
-            yield return (prompt, sample is null ? PromptResult.Unanswered(job, index, prompt)
-                : new(index, job, prompt.Turns, sample.Text, 0, [CompletionResult.Of(sample)], [0], [])
-                {
-                    Id = row.Id,
-                });
+            var result = rows[index].Answer is not { } sample ? PromptResult.Unanswered(job, index, prompt)
+                : new(index, job, prompt.Turns, sample.Text, 0, [CompletionResult.Of(sample)], [0], []);
+            yield return (prompt, result.Reviewed(card) with { Id = prompt.Id });
         }
     }
 }

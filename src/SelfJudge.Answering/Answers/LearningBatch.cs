@@ -4,13 +4,17 @@ using System.Text.Json.Nodes;
 using SelfJudge.Answering.Graders;
 using SelfJudge.Answering.Models;
 using SelfJudge.Modeling.Checkpoints;
+using SelfJudge.Preferences.Data;
+using SelfJudge.Preferences.Data.Tasks;
 using SelfJudge.Preferences.Methods;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Preferences.Sampling;
+using SelfJudge.Preferences.Tasks;
 using SelfJudge.Runs.Continuing;
 using SelfJudge.Runs.Folders;
 using SelfJudge.Runs.Logs;
 using SelfJudge.Runs.Models;
+using SelfJudge.Runs.Stages;
 
 namespace SelfJudge.Answering.Answers;
 
@@ -27,6 +31,9 @@ internal sealed class LearningBatch(RunFolder folder, Recipe recipe)
     /// <summary>The prompts that are answered for good. A step without a checkpoint may still be repeated.</summary>
     public int Answered => File.Exists(folder.Result) ? recipe.Batch!.Prompts : (int)Math.Min(recipe.Batch!.Prompts,
         (Directory.Exists(folder.Checkpoints) ? new CheckpointStore(folder.Checkpoints, 0).NewestStep ?? 0 : 0) * OfStep);
+
+    private TaskCard? Card =>
+        recipe.Task is null ? null : field ??= ((ExampleData)DataCatalog.Load(recipe, folder)).Card;
 
     private int OfStep => recipe.Stages[0].Prompts;
 
@@ -91,7 +98,7 @@ internal sealed class LearningBatch(RunFolder folder, Recipe recipe)
 
     public static UserError NoJudge(string model) =>
         new($"a batch teaches a run that has a judge, and {model} is none. Make one with 'align --model {model}' and "
-            + "--data, --teacher or --grader, and name that run");
+            + "--data, --teacher or --grader, and name that run. An adapter needs 'convert --merge' first");
 
     /// <summary>Makes the run's folder, from which any process can then start or resume it.</summary>
     private void Store(IEnumerable<BatchPrompt> rows)
@@ -131,7 +138,7 @@ internal sealed class LearningBatch(RunFolder folder, Recipe recipe)
             else if (left-- == 0)
                 yield break;
             else if (played.MoveNext() && (played.Current.Step, played.Current.PromptIndex) == (step, place))
-                yield return (prompt, ResultOf(job, index, prompt, played.Current));
+                yield return (prompt, ResultOf(job, index, prompt, played.Current).Reviewed(Card));
             else
                 throw new InvalidDataException($"{folder.Tournaments} lacks the answer of row {index}: put it back");
         if (left > 0)
@@ -143,7 +150,7 @@ internal sealed class LearningBatch(RunFolder folder, Recipe recipe)
         bool? keepsSeparator = null)
     {
         var columns = Prompts().SelectMany(prompt => InputTable.RowOf(prompt).EnumerateObject().Select(c => c.Name));
-        var column = AnswerFile.Free("policy_version", [.. columns.Distinct()]);
+        var column = ResultColumns.Free(ResultColumns.Version, [.. columns.Distinct()]);
         var done = Results().Select(row => (Prompt: Versioned(row.Prompt, row.Result.PolicyVersion), row.Result));
         var count = Results().Count();
         var all = done.Take(count).Select(row => row.Prompt).Concat(Prompts().Skip(count).Select(p => Versioned(p, 0)));

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using SelfJudge.Modeling.Files;
 using SelfJudge.Preferences.Data;
+using SelfJudge.Preferences.Data.Workbooks;
 
 namespace SelfJudge.Answering.Answers;
 
@@ -15,26 +16,34 @@ internal sealed class PackedAnswers
     private readonly string _path;
     private readonly string[] _names;
     private readonly InputTable _input;
+    private readonly UsersWorkbook? _own;
     private readonly List<string> _packed = [];
 
     /// <param name="names">The input's columns and ours. The job is the last.</param>
-    /// <param name="answer">The place of the answer among them.</param>
-    /// <param name="lineOf">The journal's line for a prompt, its answer and its job.</param>
+    /// <param name="lineOf">The journal's line for a prompt and its row's cells.</param>
     /// <exception cref="UserError">The rows do not fit, or the file has something else than their answers.</exception>
-    public PackedAnswers(string path, string[] names, int answer, InputTable input, Func<BatchPrompt, string, string,
-        string> lineOf)
+    public PackedAnswers(string path, string[] names, InputTable input, Func<BatchPrompt, string[], string> lineOf)
     {
         _path = path;
         _names = names;
         _input = input;
         if (IsWorkbook && WorkbookWriter.FindProblem(input.Prompts.ConvertAll(InputTable.RowOf)) is { } problem)
             throw new UserError($"--out {path}: {problem}; name a .csv or .parquet file");
+        _own = IsWorkbook ? UsersWorkbook.Of(path, names, input) : null;
         if (new FileInfo(path) is not { Exists: true, Length: > 0 })
             return;
-        foreach (var (i, cells) in (IsWorkbook ? SheetRows() : ParquetCells()).Index())
-            _packed.Add(i < input.Prompts.Count && Repeats(cells, InputTable.RowOf(input.Prompts[i]))
-                ? lineOf(input.Prompts[i], cells[answer], cells[^1])
-                : throw Foreign($"row {i + 1} has another prompt"));
+        var rows = _own?.Rows();
+        _own = rows is null ? null : _own;
+        foreach (var (i, cells) in (rows ?? (IsWorkbook ? SheetRows() : ParquetCells())).Index())
+            if (i >= input.Prompts.Count || !Repeats(cells, InputTable.RowOf(input.Prompts[i])))
+                throw Foreign($"row {i + 1} has another prompt");
+            else if (i == _packed.Count && (_own is null || cells[^1] != ""))
+                _packed.Add(lineOf(input.Prompts[i], cells));
+            else if (input.Prompts[i].IsAsked && names.Zip(cells).Any(IsOurs))
+                throw Foreign($"row {i + 1} was filled in since the last answer");
+
+        bool IsOurs((string Name, string Text) cell) => !string.IsNullOrWhiteSpace(cell.Text)
+            && (cell.Name == input.Shape.Fill || !input.Columns.Contains(cell.Name));
     }
 
     public string Journal => JournalOf(_path);
@@ -84,6 +93,8 @@ internal sealed class PackedAnswers
             throw new UserError($"{_path} cannot be written: {problem}. The answers are in {Journal}");
         AtomicFolder.WriteFile(_path, stream =>
         {
+            if (_own?.TryWrite(stream, rows, _packed.Count) == true)
+                return;
             if (IsWorkbook)
                 WorkbookWriter.Write(stream, _names, rows, _input.Shape);
             else
@@ -98,18 +109,21 @@ internal sealed class PackedAnswers
     // Formats spell numbers, missing keys and line breaks in their own ways, so only texts are compared.
     private static bool Holds(string cell, JsonElement? value) => value?.ValueKind switch
     {
-        JsonValueKind.String => $"{value}".ReplaceLineEndings() == cell.ReplaceLineEndings(),
+        JsonValueKind.String => Plain($"{value}") == Plain(cell),
         JsonValueKind.Array or JsonValueKind.Object => Texts(value.Value).All(text =>
             cell.Contains(text, StringComparison.Ordinal)
             || cell.Contains(JsonSerializer.Serialize(text, PromptResult.Json)[1..^1], StringComparison.Ordinal)),
         _ => true,
     };
 
+    private static string Plain(string text) => FormulaGuard.Removed(text).ReplaceLineEndings();
+
     private IEnumerable<string[]> SheetRows()
     {
-        if (WorkbookRows.Sheets(_path) is not [var sheet])
+        if (WorkbookFile.Sheets(_path) is not [var sheet])
             throw Foreign("has other sheets");
-        var rows = WorkbookRows.Records(_path, sheet).Where(record => record.Filled > 0).Select(record => record.Cells);
+        var rows = SheetValues.Load(_path, sheet).Records(asShown: false)
+            .Where(record => record.Filled > 0).Select(record => record.Cells);
         var header = _names.Select(name => _input.Shape.Unnamed.Contains(name) ? "" : name);
         return header.SequenceEqual(rows.FirstOrDefault([])) ? rows.Skip(1) : throw Foreign(OtherColumns);
     }

@@ -41,20 +41,33 @@ internal sealed record BatchPrompt(IReadOnlyList<PromptTurn> Turns, JsonElement?
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public TableShape? Shape { get; init; }
 
+    /// <summary>Its row in the workbook of the batch's first prompt; 0 if it is not from there.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public int SheetRow { get; init; }
+
     /// <summary>The dialogues of those prompts that are answered.</summary>
     public static IEnumerable<List<Turn>> Asked(IEnumerable<BatchPrompt> prompts) =>
         prompts.Where(prompt => prompt.IsAsked).Select(prompt => prompt.ToTurns());
 
     public static BatchPrompt Of(IReadOnlyList<Turn> turns) => new(PromptTurn.Of(turns), null) { Row = turns[^1].Row };
 
-    public static BatchPrompt Of(PromptRow row, int index) => Of(row.Prompt) with
+    public static IEnumerable<BatchPrompt> OfRows(IEnumerable<PromptRow> rows)
     {
-        Id = row.Id,
-        Columns = row.Columns,
-        Error = row.Error,
-        Given = row.Given,
-        Shape = index == 0 ? row.Shape : null,
-    };
+        string? workbook = null;
+        foreach (var (index, row) in rows.Index())
+        {
+            workbook ??= row.Shape?.Workbook?.Path ?? "";
+            yield return Of(row.Prompt) with
+            {
+                Id = row.Id,
+                Columns = row.Columns,
+                Error = row.Error,
+                Given = row.Given,
+                Shape = index == 0 ? row.Shape : null,
+                SheetRow = row.Shape?.Workbook?.Path == workbook ? (int)row.Number : 0,
+            };
+        }
+    }
 
     public static BatchPrompt FromJson(string line) => JsonSerializer.Deserialize<BatchPrompt>(line, PromptResult.Json)!;
 
@@ -129,6 +142,8 @@ internal sealed partial class PromptFile(string path, string name, ColumnPaths? 
                 var asked = places.ConvertAll(place => some[place].Prompt);
                 if (asked.Count > 0)
                 {
+                    foreach (var note in count == 0 ? PromptNotes.Of(places.ConvertAll(i => some[i]), model()) : [])
+                        report.Note(note, path);
                     model().CheckRoles(asked);
                     _cut.UnionWith(model().CutPrompts(asked, model().Sampling.MaxNewTokens).Select(i => count + places[i]));
                 }
@@ -159,8 +174,13 @@ internal sealed partial class PromptFile(string path, string name, ColumnPaths? 
 
     /// <summary>The prompts that <see cref="Check"/> has seen.</summary>
     public IEnumerable<BatchPrompt> Read(SubmittedModel model) =>
-        Rows(new DataReport(), model.Graders is not null)
-            .Select((row, index) => BatchPrompt.Of(row, index) with { IsCut = _cut.Contains(index) });
+        BatchPrompt.OfRows(Rows(new DataReport(), model.Graders is not null)).Select((prompt, index) => prompt with
+        {
+            IsCut = _cut.Contains(index),
+            Shape = index > 0 || Taught is null && model.Graders is null ? prompt.Shape
+                : (prompt.Shape
+                ?? new()) with { IsReviewed = Taught is not null, IsScored = model.Graders is not null },
+        });
 
     public void Dispose() => Temporary?.Delete(recursive: true);
 

@@ -1,10 +1,12 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using SelfJudge.Abstractions;
+using SelfJudge.Preferences.Data;
 using SelfJudge.Preferences.Evaluation;
 using SelfJudge.Preferences.Judging;
 using SelfJudge.Preferences.Sampling;
 using SelfJudge.Preferences.Serialization;
+using SelfJudge.Preferences.Tasks;
 using SelfJudge.Preferences.Templates;
 using SelfJudge.Preferences.Tournaments;
 using SelfJudge.Runs.Logs;
@@ -61,6 +63,16 @@ internal sealed record PromptResult(int Index, string Job, IReadOnlyList<PromptT
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Error { get; init; }
 
+    /// <summary>This and the next two are set for a model that has learned a task; see <see cref="Review"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? Doubt { get; init; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Check { get; init; }
+
+    [JsonPropertyName(ResultColumns.Hash), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Hash { get; init; }
+
     public static PromptResult Unanswered(string job, int index, BatchPrompt prompt) =>
         new(index, job, prompt.Turns, prompt.Given ?? "", -1, [], [], []) { Id = prompt.Id, Error = prompt.Error };
 
@@ -71,6 +83,18 @@ internal sealed record PromptResult(int Index, string Job, IReadOnlyList<PromptT
         outcome.Index, job, PromptTurn.Of(prompt), outcome.Champion.Text, outcome.Bracket.Champion,
         [.. outcome.Completions.Select((completion, i) => CompletionResult.Of(completion) with { Score = outcome.Scores?[i] })],
         outcome.Bracket.Seeding, [.. outcome.Bracket.Matches.Select(MatchResult.Of)]);
+
+    /// <summary>The result with its review, if its model has a task.</summary>
+    public PromptResult Reviewed(TaskCard? card)
+    {
+        if (card is null || Completions.ElementAtOrDefault(Winner) is not { } winner)
+            return this;
+        var answer = new TaskAnswer(Prompt[^1].Content, Response ?? Answer, winner.LogProb, winner.Tokens,
+            winner.Finish == FinishReason.Length);
+        var review = Review.Of(card, answer with { IsInputCut = PromptCut });
+        return this with { Doubt = review.Doubt, Check = review.Check,
+            Hash = AnswerHash.Of(answer.Input, answer.Text) };
+    }
 
     public string ToJson() => JsonSerializer.Serialize(this, Json);
 

@@ -95,7 +95,7 @@ internal sealed class Submission(IReadOnlyList<IReadOnlyList<Turn>> prompts, Sub
             if (!RowAt(index).IsAsked)
                 return PromptResult.Unanswered(Job, index, RowAt(index));
             var outcome = await _answerer.Play(client, index, prompts[index], stop);
-            return PromptResult.Of(Job, RowAt(index), outcome);
+            return PromptResult.Of(Job, RowAt(index), outcome).Reviewed(model.Card);
         }
     }
 

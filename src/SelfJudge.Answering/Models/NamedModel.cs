@@ -1,6 +1,7 @@
 using SelfJudge.Abstractions;
 using SelfJudge.Modeling.Checkpoints;
 using SelfJudge.Modeling.Tokenizers;
+using SelfJudge.Preferences.Evaluation;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Preferences.Sampling;
 using SelfJudge.Preferences.Templates;
@@ -110,6 +111,8 @@ internal static class NamedModel
         {
             Prior = recipe.Evaluation?.Prior ?? new(),
             Reference = Chain(result?.From),
+            TaughtSystem = result is { Spec.OnlyImitates: true } && File.Exists(folder.Result)
+                ? RunResult.Load(folder.Result).Supervised?.System : null,
             Probe = result is null ? ProbeFile.Find(folder.Path) : null,
         };
     }

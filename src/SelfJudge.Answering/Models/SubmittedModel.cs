@@ -56,6 +56,10 @@ internal sealed record SubmittedModel(string Name, IReadOnlyList<ModelReference>
     /// <summary>The job that it has learned from examples; null if there is none.</summary>
     public TaskCard? Card { get; init; }
 
+    /// <summary>The system message of all its examples, if it has no task that would add it.</summary>
+    [JsonIgnore]
+    public string? TaughtSystem { get; init; }
+
     /// <summary>Whether its task's judge gives way to templates that its user has asked for.</summary>
     public bool PrefersTemplates { get; init; }
 

@@ -37,6 +37,10 @@ internal sealed record ComparedPrompt
     /// <summary>What a chat model answered where it named neither.</summary>
     public required IReadOnlyList<string> Unreadable { get; init; }
 
+    /// <summary>What graders gave two identical answers, which have no judgments.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public double? GradeOfBoth { get; init; }
+
     /// <summary>How every line begins.</summary>
     public const string Beginning = "{\"index\":";
 
@@ -81,7 +85,7 @@ internal sealed record ComparedPrompt
 internal sealed record ComparisonResult(AnswerStyle A, AnswerStyle B, string Judge, IReadOnlyList<string> JudgeTemplates, string? Note,
     InconsistentPairs InconsistentPairs, ComparisonSummary Result)
 {
-    /// <summary>The graders' mean scores of the answers that differ; null with another judge.</summary>
+    /// <summary>The graders' mean scores of both sides; null with another judge.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ScoreGain? Scores { get; init; }
 

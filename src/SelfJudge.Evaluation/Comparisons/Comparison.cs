@@ -62,7 +62,8 @@ internal sealed class Comparison(IReadOnlyList<IReadOnlyList<Turn>> prompts, str
         async Task<ComparedPrompt> Compare(int index, CancellationToken stop)
         {
             var judgment = await judge.Judge(prompts[index], Shown(a[index]), Shown(b[index]), stop);
-            return ComparedPrompt.Of(index, job, prompts[index], a[index], b[index], judgment.Under(inconsistent));
+            var line = ComparedPrompt.Of(index, job, prompts[index], a[index], b[index], judgment.Under(inconsistent));
+            return line with { GradeOfBoth = IsGraded ? judgment.GradeOfBoth : null };
         }
     }
 

@@ -118,7 +118,9 @@ internal sealed class ComparisonJob : IDisposable
     public void Dispose() => (_opened as IDisposable)?.Dispose();
 
     private static IEnumerable<Grade[]> GradesOf(ComparedPrompt line) =>
-        line.Judgments.Select(judged => new Grade[] { new([judged.GradeFirst!.Value]), new([judged.GradeSecond!.Value]) });
+        line.GradeOfBoth is { } both ? [[new([both]), new([both])]]
+        : line.Judgments.Select(judged =>
+            new Grade[] { new([judged.GradeFirst!.Value]), new([judged.GradeSecond!.Value]) });
 
     // A judge that cannot judge is to be heard of before anything is sampled.
     private async Task Try(CancellationToken cancellation)

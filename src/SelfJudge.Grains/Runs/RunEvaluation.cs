@@ -3,6 +3,7 @@ using SelfJudge.Grains.Training;
 using SelfJudge.Modeling.Checkpoints;
 using SelfJudge.Preferences.Data;
 using SelfJudge.Preferences.Data.Tasks;
+using SelfJudge.Preferences.Evaluation;
 using SelfJudge.Preferences.Feedback;
 using SelfJudge.Preferences.Judging;
 using SelfJudge.Preferences.Methods;
@@ -49,12 +50,14 @@ internal sealed class RunEvaluation(string runId, RunRequest request, Recipe rec
     public async Task Run(IReadOnlyList<JudgeKind> kinds, Func<double> elapsed)
     {
         RunOutcome? outcome = null;
+        SupervisedResult? supervised;
         try
         {
             if (data is ExampleData examples)
                 outcome = await new TaskEvaluation(runId, recipe, folder, examples, _hosts, grains, phase).Run(stages);
             else
                 await Answer();
+            supervised = await new SupervisedEvaluation(recipe, _hosts, grains).Run(data);
             await CompleteLineage();
         }
         finally
@@ -65,7 +68,7 @@ internal sealed class RunEvaluation(string runId, RunRequest request, Recipe rec
             : new RunComparison(runId, request, recipe, EvaluationJudge.Of(recipe), kinds, Prompts, baseline, grains, phase, _scores.IdsOf);
         outcome ??= await _scores.Outcome(folder, stages, comparison is null ? null : comparison.WinRateOf, () =>
             comparison?.Judge());
-        await outcome.Write(elapsed());
+        await outcome.Write(elapsed(), supervised);
     }
 
     private async Task Answer()

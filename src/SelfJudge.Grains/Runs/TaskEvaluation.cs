@@ -1,8 +1,10 @@
 using SelfJudge.Abstractions;
 using SelfJudge.Grains.Judging;
 using SelfJudge.Preferences.Data.Tasks;
+using SelfJudge.Preferences.Evaluation;
 using SelfJudge.Preferences.Judging;
 using SelfJudge.Preferences.Recipes;
+using SelfJudge.Preferences.Tasks;
 using SelfJudge.Preferences.Templates;
 using SelfJudge.Runs.Evaluation;
 using SelfJudge.Runs.Folders;
@@ -16,7 +18,7 @@ namespace SelfJudge.Grains.Runs;
 internal sealed class TaskEvaluation(string runId, Recipe recipe, RunFolder folder, ExampleData data,
     EvaluationHosts hosts, IGrainFactory grains, PhaseMeter phase)
 {
-    private const int RowsAtOnce = 128;
+    private const int RowsAtOnce = 128, DoubtfulShown = 50;
 
     public async Task<RunOutcome> Run(IReadOnlyList<StageSummary> stages)
     {
@@ -26,7 +28,8 @@ internal sealed class TaskEvaluation(string runId, Recipe recipe, RunFolder fold
                 await Measure(last.Name)];
         var check = new TaskCheck(recipe, data, models[0], models[1]);
         var chosen = check.Choose(StoredWatch.OfLastStage(folder, recipe).Drift);
-        var filled = recipe is { Task.Fill: not null, Batch: null } ? await Fill(chosen?.Model ?? last.Name) : 0;
+        var filled = recipe is { Task.Fill: not null, Batch: null } ? await Fill(chosen?.Model ?? last.Name) : [];
+        var doubtful = Doubtful(recipe.Batch is null ? filled : WinnersOfBatch()).ToList();
         var prompts = data.HeldOutPrompts;
         return new RunOutcome(recipe, folder, stages)
         {
@@ -40,7 +43,11 @@ internal sealed class TaskEvaluation(string runId, Recipe recipe, RunFolder fold
             EvaluationJudge = null,
             Bracket = null,
             Chosen = chosen,
-            OfTask = check.Result(chosen, filled),
+            OfTask = check.Result(chosen, filled.Count) with
+            {
+                ToCheck = doubtful.Count,
+                Doubtful = [.. doubtful.Take(DoubtfulShown)],
+            },
         };
     }
 
@@ -55,14 +62,24 @@ internal sealed class TaskEvaluation(string runId, Recipe recipe, RunFolder fold
         return new(model, answers, [.. scores.Select(score => score.Totals[0] ?? 0)]);
     }
 
-    private async Task<int> Fill(string model)
+    private IEnumerable<TaskAnswer> WinnersOfBatch() =>
+        TournamentLog.Read(folder).Select(row => row.Samples[row.Bracket!.Champion].AnswerTo(row.Prompt[^1].Content));
+
+    private IEnumerable<DoubtfulRow> Doubtful(IEnumerable<TaskAnswer> answers) =>
+        from answer in answers
+        let review = Review.Of(data.Card, answer)
+        where review.Check is not null
+        orderby review.Doubt descending
+        select new DoubtfulRow(answer.Input, answer.Text, review.Doubt, review.Check!, review.Columns);
+
+    private async Task<List<TaskAnswer>> Fill(string model)
     {
         var blank = data.Rows.Index().Where(row => row.Item is { Given: null, Error: null }).ToList();
         var answers = await Answer(model, blank.ConvertAll(row => row.Item.Prompt), "blank cells");
         var byRow = blank.Zip(answers, (row, answer) => (row.Index, PlayedSample.Of(answer, null))).ToDictionary();
         var rows = data.Rows.Select((row, index) => new FilledRow(row, byRow.GetValueOrDefault(index)));
         await Task.Run(() => TaskLogs.Write(folder, rows));
-        return blank.Count;
+        return blank.ConvertAll(row => byRow[row.Index].AnswerTo(row.Item.Prompt[^1].Content));
     }
 
     private async Task<List<Completion>> Answer(string model, IReadOnlyList<IReadOnlyList<Turn>> prompts, string title)

@@ -23,6 +23,10 @@ internal sealed class Alignment(AlignOptions options, ClusterAddress? cluster, D
 
     private RecipeOverrides Overrides => field ??= new(_settings);
 
+    private Continuation? Earlier =>
+        !File.Exists(Path.Combine(options.Model, "config.json")) && RunNames.TryFind(options.Model) is { } run
+            ? new(run) : null;
+
     private bool HasPairs => options.Data.Count > 0;
 
     // Prompts that stand in for the data have a tenth held out too.
@@ -32,6 +36,8 @@ internal sealed class Alignment(AlignOptions options, ClusterAddress? cluster, D
     /// <exception cref="UserError">The options contradict each other, or the run does not fit.</exception>
     public async Task<Recipe> Plan(CancellationToken cancellation)
     {
+        if (Earlier is { Earlier.Task: not null } taught)
+            return await new CorrectionPlanner(taught, options, Files).Plan(device, cancellation);
         var hasOwnLayout = options.Recipe is not null || new RecipeOverrides(options.Settings).Has("data.columns");
         if (options.Fill is not null
             || HasPairs && !hasOwnLayout && Files.TrueForAll(f => TaskRows.HoldsExamples(f, options.Columns)))
@@ -90,11 +96,8 @@ internal sealed class Alignment(AlignOptions options, ClusterAddress? cluster, D
 
     private ContinuedRecipe? FindContinued()
     {
-        if (File.Exists(Path.Combine(options.Model, "config.json")) || RunNames.TryFind(options.Model) is not { } run
-            || new Continuation(run) is not { HasJudge: true } earlier)
+        if (Earlier is not { HasJudge: true, Run: var run } earlier)
             return null;
-        if (earlier.Earlier.Task is not null)
-            throw new UserError($"{run.Name} has learned from examples: 'submit ROWS --learn NEW' continues it");
         var continued = new ContinuedRecipe(earlier, HasPairs, _feedback.HasTeacher, _feedback.HasGraders);
         var obstacle = options.Recipe is null ? continued.FindObstacle(Overrides) : "--recipe names another recipe";
         if (obstacle is null)

@@ -24,7 +24,9 @@ internal static class TaskColumns
         var values = rows.ConvertAll(row => row.Value!.Value);
         CheckCount(files[0], values.Count(row => TaskRecipe.CellOf(row, fill) != ""));
         var choice = new RecordColumns(values, fill);
-        var reasons = columns.Except([fill]).ToDictionary(column => column, choice.ReasonToLeaveOut);
+        var added = ResultColumns.AddedTo(columns).ToHashSet();
+        var reasons = columns.Except([fill]).ToDictionary(column => column,
+            column => added.Contains(column) ? "added by submit" : choice.ReasonToLeaveOut(column));
         List<string> from = options.From.Count == 0 ? [.. reasons.Keys.Where(column => reasons[column] is null)]
             : [.. options.From.SelectMany(name => columns.Contains(name) ? [name] : name.Split(','))
                 .Select(name => SheetRows.Require(files[0], columns, name.Trim(), "correct --from")).Distinct()];

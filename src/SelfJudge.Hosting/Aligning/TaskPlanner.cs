@@ -30,6 +30,8 @@ internal sealed class TaskPlanner(AlignOptions options, List<string> files, Clus
         var (task, leftOut) = TaskColumns.Of(options, files);
         var draft = Draft(task);
         var data = new ExampleData(draft);
+        if (Corrections.Describe(data.Rows) is { } found)
+            Notes.Tell($"found: {found}");
         TaskColumns.CheckCount(files[0], data.Examples.DistinctBy(e => ExampleData.KeyOf(e.Prompt)).Count());
         draft = WithStages(ForExamples(RunRecipe.Resolve(draft, isPlan: false), data.Examples), data);
         var recipe = RunRecipe.Resolve(RecipeFile.With(draft, "align", _settings), isPlan: false);
@@ -43,6 +45,16 @@ internal sealed class TaskPlanner(AlignOptions options, List<string> files, Clus
         return await new TaskTime(data, Overrides, options.Time).Fit(recipe, device, cancellation);
     }
 
+    /// <summary>The first given option that means nothing for a task; null if there is none.</summary>
+    public static string? OptionOfPreferences(AlignOptions options) => options switch
+    {
+        { Teachers: [_, ..] } or { Labels: not null } => "--teacher with --labels",
+        { Kl: not null } => "--kl",
+        { Recipe: not null } => "--recipe",
+        { JudgeForm: not (null or JudgeForm.Faithfulness) } => "--judge-form",
+        _ => null,
+    };
+
     private void CheckOptions()
     {
         var unused = options switch
@@ -50,11 +62,7 @@ internal sealed class TaskPlanner(AlignOptions options, List<string> files, Clus
             { Data: [] } => throw new UserError("--fill needs a sheet: name it with --data"),
             { Fill: null, From: [_, ..] } => throw new UserError("--from goes with --fill COLUMN"),
             { Fill: not null, Columns: not null } => "--columns",
-            { Teachers: [_, ..] } or { Labels: not null } => "--teacher with --labels",
-            { Kl: not null } => "--kl",
-            { Recipe: not null } => "--recipe",
-            { JudgeForm: not (null or JudgeForm.Faithfulness) } => "--judge-form",
-            _ => null,
+            _ => OptionOfPreferences(options),
         };
         if (unused is not null)
             throw new UserError($"{unused} is for preferences, and {files[0]} holds examples: leave it out");
@@ -86,14 +94,12 @@ internal sealed class TaskPlanner(AlignOptions options, List<string> files, Clus
             : kind == AnswerKind.Text && FaithfulnessScore.Suits(examples.ConvertAll(e => e.ToDescription()));
         var systems = examples.Select(e => e.Prompt[0] is { Role: Role.System } first ? first.Content : null);
         var common = systems.Distinct().ToList() is [var only] ? only : null;
-        var encoder = TaskFit.EncoderOf(recipe);
-        var longest = examples.Max(example => encoder.EncodeAnswered(example.Prompt, example.Answer).Response.Length);
+        var tokens = TaskFit.TokensFor(recipe, examples);
         return recipe with
         {
             Task = recipe.Task! with { Answers = kind, System = recipe.Task.System ?? common },
             Judge = recipe.Judge with { Form = isChecked ? JudgeForm.Faithfulness : null },
-            Sampling =
-                new(Temperature: 0.7, TopP: 1, TopK: 40, MaxNewTokens: 16 + longest * 3 / 2) { GreedyFirst = true },
+            Sampling = new(Temperature: 0.7, TopP: 1, TopK: 40, MaxNewTokens: tokens) { GreedyFirst = true },
         };
     }
 

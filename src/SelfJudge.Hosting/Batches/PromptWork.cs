@@ -33,7 +33,8 @@ internal sealed class PromptWork : IBatchWork
                 HasFailed = prompt.Error is not null,
             };
         var outcome = await _answerer.Play(_client, KeyOf(_batch, index), index, prompt.ToTurns(), cancellation);
-        return new StoredLines { Lines = [PromptResult.Of(_answerer.Job, prompt, outcome).ToJson()], Timeline = outcome.Timeline };
+        var result = PromptResult.Of(_answerer.Job, prompt, outcome).Reviewed(_client.Model.Card);
+        return new StoredLines { Lines = [result.ToJson()], Timeline = outcome.Timeline };
     }
 
     public void Dispose() => _client.Dispose();

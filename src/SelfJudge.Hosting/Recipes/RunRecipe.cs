@@ -9,6 +9,7 @@ using SelfJudge.Preferences.Templates;
 using SelfJudge.Runs.Continuing;
 using SelfJudge.Runs.Folders;
 using SelfJudge.Runs.Judging;
+using SelfJudge.Runs.Logs;
 using SelfJudge.World;
 
 namespace SelfJudge.Hosting.Recipes;
@@ -92,7 +93,7 @@ internal static class RunRecipe
             recipe.Data.ExtraAnswers }.Concat(recipe.Data.Sources.Select(s => s.Path)).OfType<string>();
         if (named.Any(p => !Path.Exists(p)))
             return (recipe, null);
-        var read = recipe.Task is not null ? new ExampleData(recipe)
+        var read = recipe.Task is not null ? new ExampleData(recipe, TaskLogs.Inherited(recipe))
             : RecipeData.Load(recipe.Data, recipe.Seed, revision: recipe.Revision);
         return (EpochSteps.Resolve(recipe, read), read);
     }
@@ -254,7 +255,7 @@ internal static class RunRecipe
         {
             var recipe = run.LoadRecipe();
             folder = HandedOverModel.FolderOf(run, recipe);
-            canContinue = Continuation.CanFollow(recipe);
+            canContinue = Continuation.CanFollow(recipe) || recipe.Task is not null;
             if (!Directory.Exists(folder))
                 throw new UserError($"{key}: the run in {run.Path} has no model yet: {folder} is not there; "
                     + HandedOverModel.WayOn(run));

@@ -5,6 +5,7 @@ using SelfJudge.Preferences.Data;
 using SelfJudge.Preferences.Data.Tasks;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Preferences.Templates;
+using SelfJudge.Runs.Logs;
 using SelfJudge.Runs.Planning;
 
 namespace SelfJudge.Hosting.Recipes;
@@ -16,10 +17,18 @@ internal static class TaskFit
         ModelFolder.ReadEncoder(recipe.Model.Path!, recipe.Model.DialogueTemplate, recipe.Model.MaxLength)
             .With(recipe.Model.Thinking, recipe.Revision);
 
+    /// <summary>The most tokens that answers like these may need.</summary>
+    public static int TokensFor(Recipe recipe, List<TaskExample> examples)
+    {
+        var encoder = EncoderOf(recipe);
+        var longest = examples.Max(example => encoder.EncodeAnswered(example.Prompt, example.Answer).Response.Length);
+        return 16 + longest * 3 / 2;
+    }
+
     /// <exception cref="DataException">A row is wrong or too long.</exception>
     public static ExampleData Read(Recipe recipe)
     {
-        var data = new ExampleData(recipe);
+        var data = new ExampleData(recipe, TaskLogs.Inherited(recipe));
         data.Check(recipe);
         ModelFolder.Check(recipe.Model.Path!, recipe.Model.DialogueTemplate);
         var encoder = EncoderOf(recipe);

@@ -80,6 +80,7 @@ public sealed class FileTrainingData : TrainingData
         HeldOutPairs = At([.. withheld.Where(i => rows[i].Principle is null && !rows[i].IsAnswer)]);
         _heldOutByPrinciple = ByPrinciple(withheld);
         HeldOutPrompts = PromptsAt(withheld);
+        HeldOutAnswers = At([.. withheld.Where(i => rows[i].IsAnswer && !HasOnlyPrompts)]);
         var prompts = sources.Count == 0 ? Report : new DataReport();
         _prompts = recipe.Prompts is null ? PromptsAt(overall)
             : Training(PreferenceFiles.StreamPrompts(recipe.Prompts, prompts, recipe.MaxMalformed,
@@ -92,6 +93,8 @@ public sealed class FileTrainingData : TrainingData
     public DataReport Report { get; } = new();
 
     internal override bool HasOnlyPrompts { get; }
+
+    internal IReadOnlyList<PreferenceExample> HeldOutAnswers { get; }
 
     public override IReadOnlyList<PreferenceExample> Pairs { get; }
     public override IReadOnlyList<PreferenceExample> Answers { get; }

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json;
+using SelfJudge.Preferences.Data.Tasks;
 using SelfJudge.Preferences.Randomness;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Preferences.Settings;
@@ -10,22 +11,6 @@ namespace SelfJudge.Preferences.Data;
 /// <summary>An existing answer to a prompt, read from a file.</summary>
 /// <param name="Tokens">The answer's length in tokens, if the file gives it.</param>
 public sealed record GivenAnswer(IReadOnlyList<Turn> Prompt, string Answer, int? Tokens);
-
-/// <summary>A prompt, and its row as the file has it.</summary>
-internal sealed record PromptRow(IReadOnlyList<Turn> Prompt, JsonElement Columns)
-{
-    public JsonElement? Id => Columns.Value("id");
-
-    public TableShape? Shape { get; init; }
-
-    /// <summary>Why it cannot be answered; null if it can.</summary>
-    public string? Error { get; init; }
-
-    /// <summary>The answer that the row has already; null if its cell is blank.</summary>
-    public string? Given { get; init; }
-
-    public string Place { get; init; } = "";
-}
 
 /// <summary>A layout in which preference data is published.</summary>
 /// <param name="Columns">The columns that identify the layout.</param>
@@ -39,8 +24,6 @@ public static class PreferenceFiles
 {
     private const int RowsLookedAt = 100;
     internal const string EmptyPrompt = "the prompt is empty";
-
-    private static readonly string[] AnswerKeys = ["answer", "output", "response"];
 
     /// <summary>The recognised row layouts.</summary>
     public static IReadOnlyList<PublishedLayout> Layouts { get; } =
@@ -93,19 +76,20 @@ public static class PreferenceFiles
     /// <summary>Prompts that are to be answered, each with its row.</summary>
     /// <param name="isBatch">Whether a row without a prompt is given too, with its error.</param>
     internal static IEnumerable<PromptRow> StreamQuestions(string path, DataReport report, ColumnPaths? columns,
-        bool forGraders, bool isBatch = false)
+        bool forGraders, bool isBatch = false, bool isForTask = false)
     {
         var layouts = columns is null ? RowLayouts.OfQuestions : RowLayouts.By(columns);
-        return Read<PromptRow>(path, report, 0, layouts with { KeepsRows = true, IsForAnswers = isBatch },
+        layouts = layouts with { KeepsRows = true, IsForAnswers = isBatch, IsForTask = isForTask };
+        return Read<PromptRow>(path, report, 0, layouts,
             (comparisons, row) => ([.. comparisons.Select(comparison => Asked(PromptOf(comparison), row))], null),
-            row => new([new Turn(Role.User, "")], row.Original!.Value) { Shape = row.Shape, Error = EmptyPrompt });
+            (row, error) => PromptRow.Of([new Turn(Role.User, "")], row) with { Error = error });
 
         PromptRow Asked(IReadOnlyList<Turn> prompt, SourceRow row)
         {
             if (isBatch && string.IsNullOrWhiteSpace(prompt[^1].Content))
                 report.Note("the prompt is an empty text, which the model answers as it stands", row.Place);
             prompt = forGraders ? GraderRows.Attach(prompt, row, Revisions.Latest, report) : prompt;
-            return new PromptRow(prompt, row.Original!.Value) { Shape = row.Shape, Place = row.Place };
+            return PromptRow.Of(prompt, row);
         }
     }
 
@@ -118,12 +102,7 @@ public static class PreferenceFiles
     /// must be valid.</summary>
     /// <exception cref="DataException">A row is malformed, or there is none; the message names file and line.</exception>
     public static IReadOnlyList<GivenAnswer> ReadAnswers(string path) =>
-        ReadRows(path, row => $"{row.Value("error")}" != EmptyPrompt, row => new GivenAnswer(
-            RowTurns.Behind(PromptColumns.SystemOf(row), KnownLayouts.Prompt(row)),
-            ThoughtMarks.Marked(row.Text(Array.Find(AnswerKeys, key => row.Value(key) is not null)
-                ?? Array.Find(AnswerKeys, key => row.Has(key)) ?? "answer"),
-                row.Has("thoughts") ? row.Value("response")?.ToString() : null),
-            AnswerTokens(row)));
+        ReadRows(path, AnswerRows.IsAnswered, AnswerRows.Read);
 
     /// <summary>The pairs of a path, each row accounted for in the report. Large data is not held in memory: a pair is read again whenever
     /// it is asked for.</summary>
@@ -155,12 +134,15 @@ public static class PreferenceFiles
             List<PreferenceExample> pairs = [.. made.Where(m => m.Skipped is null).SelectMany(m => m.Pairs)
                 .Select(pair => layouts.KeepsRows
                     ? pair with { Prompt = GraderRows.Attach(pair.Prompt, row, layouts.Revision, report) } : pair)];
+            if (pairs is [{ IsAnswer: true } one]
+                && Corrections.AuthorOf(row.Value!.Value, one.Chosen) == Authorship.Unchecked)
+                return (new List<PreferenceExample>(), "a model's unchecked answer");
             return (pairs, pairs.Count > 0 ? null : made.Select(m => m.Skipped).FirstOrDefault() ?? "no responses to compare");
         });
 
     /// <summary>Reads single answers in the known layouts.</summary>
     internal static IEnumerable<PromptRow> StreamExamples(string path, DataReport report, double maxMalformed) =>
-        Read<PromptRow>(path, report, maxMalformed, RowLayouts.Known with { KeepsRows = true }, (comparisons, row) =>
+        Read<PromptRow>(path, report, maxMalformed, RowLayouts.OfExamples, (comparisons, row) =>
         {
             var made = comparisons.Select(comparison => comparison.Pairs(Draws(0, row.CleanNumber))).ToList();
             List<PromptRow> rows = [.. made.SelectMany(each => each.Pairs).Select(pair => pair.ChosenCalls is null
@@ -217,10 +199,11 @@ public static class PreferenceFiles
 
     private static IEnumerable<T> Read<T>(string path, DataReport report, double maxMalformed, RowLayouts layouts,
         Func<IEnumerable<RowComparison>, SourceRow, (IReadOnlyList<T>, string?)> read,
-        Func<SourceRow, T>? withoutPrompt = null)
+        Func<SourceRow, string, T>? unanswered = null)
     {
         var before = report.Read;
         var gathered = new GatheredRows();
+        var unseenSystem = layouts.Named?.System;
         var files = RowFiles.Find(path, report, layouts.Revision);
         foreach (var source in files.SelectMany(file => RowFiles.Read(file, layouts, what => report.Note(what, file))))
         {
@@ -232,13 +215,21 @@ public static class PreferenceFiles
                 foreach (var column in JudgedAnswers.Unread(row.Value!.Value))
                     Note($"the column \"{column}\" is not read, and the answer is learned whatever it says; "
                         + "\"label\": false marks a bad one");
+            if (unseenSystem is not null && NamedColumns.Has(row.Value.GetValueOrDefault(), unseenSystem))
+                unseenSystem = null;
             if (source.Skipped is { } reason)
                 report.Skip(reason, row.Place);
+            else if (UnusableRows.ReasonFor(row, layouts, layout, Note) is { } unusable)
+            {
+                report.Skip(unusable, row.Place);
+                if (layouts.IsForAnswers)
+                    yield return unanswered!(row, unusable);
+            }
             else if (layouts.IsForAnswers && row.Value is { } value && layouts.HasEmptyPrompt(value)
                 && (layout is null || Understood(row, json => layouts.Read(layout, [json], _ => { }), out _) is null))
             {
                 report.Skip(EmptyPrompt, row.Place);
-                yield return withoutPrompt!(row);
+                yield return unanswered!(row, EmptyPrompt);
             }
             else if (layout is null)
                 report.Refuse(problem!, row.Place);
@@ -249,7 +240,7 @@ public static class PreferenceFiles
                     yield return item;
             report.CheckSoFar(maxMalformed);
         }
-        foreach (var (layout, rows) in gathered.Groups())
+        foreach (var (layout, rows) in JudgedAnswers.WithoutPairs(gathered.Groups(), layouts))
         {
             if (layouts.IsForAnswers && rows.Count > 1)
                 report.Note($"rows of {layout.Name} with the same prompt get one answer; --columns prompt=NAME gives each its own",
@@ -261,6 +252,10 @@ public static class PreferenceFiles
         if (report.Read == before)
             throw new DataException($"{path}: holds no rows");
         report.Check(maxMalformed);
+        if (unseenSystem is null)
+            yield break;
+        var lack = $"there is no column \"{unseenSystem}\" of texts: system= names the column of the system message";
+        report.Note(layouts.Rules.RequiresNamedColumns ? throw new DataException($"{path}: {lack}") : lack, path);
     }
 
     // Rows that belong together are kept or left out together.
@@ -300,12 +295,4 @@ public static class PreferenceFiles
             return null;
         }
     }
-
-    // The tokens of the winning completion, which submit writes; null in other rows.
-    private static int? AnswerTokens(JsonElement row) =>
-        row.Value("winner") is { ValueKind: JsonValueKind.Number } winner && winner.TryGetInt32(out var place)
-            && row.Value("completions") is { ValueKind: JsonValueKind.Array } completions
-        && completions.EnumerateArray().ElementAtOrDefault(place) is var completion
-            && completion.Value("tokens") is { ValueKind: JsonValueKind.Number } tokens && tokens.TryGetInt32(out var count) ? count
-            : null;
 }

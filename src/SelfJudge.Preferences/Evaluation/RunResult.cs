@@ -51,6 +51,10 @@ public sealed record RunResult
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public TaskResult? Task { get; init; }
 
+    /// <summary>Null unless the run was plain SFT on single answers.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public SupervisedResult? Supervised { get; init; }
+
     /// <summary>The run's health indicators.</summary>
     public IReadOnlyList<HealthValue> Health { get; init; } = [];
 

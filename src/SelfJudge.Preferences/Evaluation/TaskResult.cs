@@ -8,7 +8,14 @@ namespace SelfJudge.Preferences.Evaluation;
 /// <param name="Conclusion">What the figures allow to say.</param>
 /// <param name="Filled">How many blank cells the resulting model has filled.</param>
 public sealed record TaskResult(int Learned, int HeldOut, string Measure, IReadOnlyList<TaskScores> Models,
-    string Conclusion, int Filled);
+    string Conclusion, int Filled)
+{
+    /// <summary>How many of the run's answers to its sheet or batch a person should look at.</summary>
+    public int ToCheck { get; init; }
+
+    /// <summary>The most doubtful of them, in order.</summary>
+    public IReadOnlyList<DoubtfulRow> Doubtful { get; init; } = [];
+}
 
 /// <summary>One model's greedy answers to the held-out examples.</summary>
 /// <param name="Score">By the run's measure, with its 95 % interval.</param>

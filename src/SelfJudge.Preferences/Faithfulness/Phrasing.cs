@@ -20,12 +20,15 @@ internal sealed record Phrasing(Dictionary<string, Dictionary<string, int>> Befo
     {
         if (CopiedShare(text) > MostCopied + CopyAllowance)
             yield return new(FaultKind.Copied, "", 1);
+        var values = text.Record.Cells.SelectMany(cell => cell.ValueWords).Select(word => word.Stem).ToHashSet();
         foreach (var (first, second) in Neighbours(text))
             if (Before.ContainsKey(first.Stem) && Before.TryGetValue(second.Stem, out var seen)
                 && !seen.ContainsKey(first.Stem) && !text.Record.Text.Contains(text.Text[first.Start..second.End]))
             {
+                // A rare value, such as a name, may be followed by anything.
                 var followers = Before.Values.Select(before => before.GetValueOrDefault(first.Stem));
-                var chanceOfNew = Math.Max(ChanceOfNew([.. seen.Values]), ChanceOfNew([.. followers]));
+                var afterValue = values.Contains(first.Stem) ? ChanceOfNew([.. followers]) : 0;
+                var chanceOfNew = Math.Max(ChanceOfNew([.. seen.Values]), afterValue);
                 yield return new(FaultKind.Phrasing, $"{first.Text} {second.Text}", 1 - chanceOfNew);
             }
     }

@@ -38,6 +38,10 @@ internal sealed partial class RecordText
     /// <summary>All that could make a writer use a word: the record's words, its cells, and their values.</summary>
     public HashSet<string> Cues { get; }
 
+    /// <summary>A record cut into its cells as they are written.</summary>
+    public static IEnumerable<(string Column, string Text)> Pieces(string text) =>
+        CellPattern().Matches(text).Select(cell => (cell.Groups["name"].Value, cell.Value));
+
     private List<Word> Within(Group part) =>
         Words.FindAll(word => word.Start >= part.Index && word.End <= part.Index + part.Length);
 

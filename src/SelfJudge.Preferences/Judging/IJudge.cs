@@ -57,7 +57,8 @@ public sealed record Judgments(IReadOnlyList<PairJudgment> Pairs)
     public IReadOnlyList<Verdict> Verdicts => [.. Pairs.Select(p => p.Verdict ?? Verdict.Unreadable)];
 
     /// <summary>The judgment of two candidates, for a win rate. If one has no score, there is no verdict.</summary>
-    internal PairJudgment OfTwo => Grades?.Any(grade => grade.IsMissing) == true ? new PairJudgment(null, []) : Pairs[0];
+    internal PairJudgment OfTwo => Grades?.Any(grade => grade.IsMissing) == true ? new PairJudgment(null, [])
+        : Pairs[0] with { GradeOfBoth = Pairs[0].Verdict is { Judgments: [] } ? Grades?[0].Values.Average() : null };
 
     /// <summary>The judgments that follow from the grades of all candidates.</summary>
     public static Judgments Of(Candidates candidates, IReadOnlyList<Grade> grades, IReadOnlyList<(int First, int Second)> pairs)

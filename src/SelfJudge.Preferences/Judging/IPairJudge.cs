@@ -16,6 +16,9 @@ public sealed record PairJudgment(Verdict? Verdict, IReadOnlyList<string> Unread
 {
     public PairJudgment(Verdict? verdict) : this(verdict, []) { }
 
+    /// <summary>The grade of two identical answers; null if they differ, or the judge gives none.</summary>
+    internal double? GradeOfBoth { get; init; }
+
     /// <summary>The judgment after applying the rule <paramref name="inconsistent"/> for pairs whose two orders disagree.</summary>
     public PairJudgment Under(InconsistentPairs inconsistent) => this with { Verdict = Verdict?.Under(inconsistent) };
 }

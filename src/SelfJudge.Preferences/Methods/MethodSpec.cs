@@ -145,4 +145,7 @@ public sealed record MethodSpec
 
     /// <summary>Whether its steps make or take preference pairs for a policy.</summary>
     public bool LearnsPreferences => Loss == MethodLoss.Preference;
+
+    /// <summary>Whether it learns given answers, and nothing else.</summary>
+    internal bool OnlyImitates => this is { Data: StepData.Examples, TeachesJudging: false };
 }

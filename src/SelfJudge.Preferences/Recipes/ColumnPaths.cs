@@ -25,10 +25,13 @@ public sealed record ColumnPaths
     public static ColumnPaths Parse(string text)
     {
         var paths = new ColumnPaths();
+        HashSet<string> named = [];
         foreach (var part in text.Split(','))
         {
             if (part.Split('=', 2, StringSplitOptions.TrimEntries) is not [var name, { Length: > 0 } path])
                 throw new FormatException($"'{part}' is not of the form name=column");
+            if (!named.Add(name))
+                throw new FormatException($"{name} is named twice: it takes one column, so join the two in the file");
             paths = name switch
             {
                 "prompt" => paths with { Prompt = path },

@@ -11,7 +11,8 @@ internal static class ContinuationChecks
             "goes with continues; 'submit --learn' writes both");
         if (recipe.Continues is not { } continues)
             yield break;
-        yield return (recipe.Stages is [{ Spec.IsOnPolicy: true }], "stages",
+        var learnsExamples = recipe is { Task: not null, Stages: [{ Spec.OnlyImitates: true }] };
+        yield return (recipe.Stages is [{ Spec.IsOnPolicy: true }] || learnsExamples, "stages",
             "a run that continues another has one stage, which learns from its own samples");
         HashSet<string> names = [];
         foreach (var (i, stage) in continues.Stages.Index())

@@ -89,5 +89,11 @@ internal readonly record struct RevisionRules(int Number)
     /// <summary>A single answer that is neither a text nor turns is learned as its JSON.</summary>
     public bool ReadsJsonAnswers => Number >= Revisions.Sixth;
 
+    /// <summary>A workbook's row with an error such as #N/A is not learned.</summary>
+    public bool SkipsErrorCells => Number >= Revisions.Sixth;
+
+    /// <summary>A named system column that no row has is an error, not a note.</summary>
+    public bool RequiresNamedColumns => Number >= Revisions.Sixth;
+
     public bool IsEarlierThan(RevisionRules other) => Number < other.Number;
 }

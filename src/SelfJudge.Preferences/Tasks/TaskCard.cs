@@ -10,7 +10,7 @@ namespace SelfJudge.Preferences.Tasks;
 /// <param name="Labels">The only answers that it may give; null if there are others.</param>
 /// <param name="Schema">The JSON schema that its answers are held to; null if they are no JSON.</param>
 internal sealed record TaskCard(TaskRecipe Task, SamplingOptions Sampling, FaithfulnessScore Judge, string[]? Labels,
-    string? Schema)
+    string? Schema, FamiliarInputs? Familiar = null)
 {
     private const int UsualSamples = 5;
 

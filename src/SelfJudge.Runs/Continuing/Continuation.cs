@@ -129,7 +129,7 @@ internal sealed class Continuation(RunFolder run)
     private StageRecipe NextStage(bool needsWinner)
     {
         if (!Last.Spec.IsRollout && Earlier.Task is not null)
-            return TaskStages.SelfJudge(Last) with { From = Policy };
+            return (HasJudge ? TaskStages.SelfJudge(Last) : Last with { Adapter = null }) with { From = Policy };
         if (!Last.Spec.IsRollout)
             return Usual with { From = Policy, Adapter = Earlier.AdapterOf(Last) is null ? Usual.Adapter : null };
         var stage = Last.Method == Usual.Method || Last.Spec.Loss == MethodLoss.Grpo && !needsWinner ? Last
@@ -144,6 +144,9 @@ internal sealed class Continuation(RunFolder run)
         // Later batches of a task only refine what the first has learned.
         if (Earlier.Task is not null && Earlier.Continues?.Policy is var start && (start is null || start == Last.From))
             stage = stage with { LearningRate = stage.LearningRate / 2 };
+        // Only a run with corrections needs to repeat so many examples.
+        if (Earlier is { Task: not null, Continues: not null, Batch: null })
+            stage = stage with { Replay = Math.Min(1, stage.Replay) };
         // The control of the distance sets the pace, and a line of runs has no last step to decay to.
         if (Earlier.KlOf(Last) is { } kl)
             stage = stage with { Kl = kl, Schedule = DecayShape.Constant, Warmup = 0 };

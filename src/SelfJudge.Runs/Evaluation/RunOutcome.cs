@@ -40,10 +40,10 @@ internal sealed class RunOutcome(Recipe recipe, RunFolder folder, IReadOnlyList<
     public HandoverResult? Chosen { get; init; }
 
     /// <summary>Writes the answers, the report, and last the result, which marks the run as completed.</summary>
-    public async Task Write(double seconds)
+    public async Task Write(double seconds, SupervisedResult? supervised = null)
     {
         List<MetricsRow> metrics = [.. MetricsLog.Read(folder.Metrics)];
-        var result = await Result(seconds, metrics);
+        var result = await Result(seconds, metrics) with { Supervised = supervised };
         if (recipe.Control is not null)
         {
             result = result with { Handover = Chosen ?? new Handover(recipe, result, metrics).Decide() };

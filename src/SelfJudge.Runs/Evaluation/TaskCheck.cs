@@ -65,6 +65,9 @@ internal sealed class TaskCheck(Recipe recipe, ExampleData data, HeldOutAnswers 
         var other = EvaluationRecipe.Called(before.Model);
         var verdict = gain.Low > 0 ? "scores higher than" : gain.High < 0 ? "scores lower than" : "cannot be told from";
         var compared = $"By {Measure}, {after.Model} {verdict} {other}.";
+        if (recipe.Continues is not null && FindHarm() is { } harm)
+            return $"{compared} It may have done harm, because {harm}: compare some answers before you replace "
+                + $"{other}.";
         if (!IsText || after.Grades is not null)
             return compared;
         return 2 * Summary(after).Faultless < _examples.Count

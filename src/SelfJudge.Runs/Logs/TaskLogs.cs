@@ -2,6 +2,8 @@ using System.Text.Json;
 using SelfJudge.Preferences.Data;
 using SelfJudge.Preferences.Data.Tasks;
 using SelfJudge.Preferences.Evaluation;
+using SelfJudge.Preferences.Recipes;
+using SelfJudge.Preferences.Tasks;
 using SelfJudge.Runs.Folders;
 
 namespace SelfJudge.Runs.Logs;
@@ -20,6 +22,15 @@ internal static class TaskLogs
     };
 
     public static List<TaskExample> ReadExamples(RunFolder run) => [.. JsonLines.Read<TaskExample>(run.Examples, Json)];
+
+    /// <summary>The examples of the run that a recipe continues; null if it continues none.</summary>
+    /// <param name="own">The recipe's run, which has a copy once it has begun.</param>
+    public static List<TaskExample>? Inherited(Recipe recipe, RunFolder? own = null) =>
+        recipe.Continues is { } earlier ? ReadExamples(File.Exists(own?.Examples) ? own : new(earlier.Run)) : null;
+
+    /// <summary>The card that a run's examples give; null if it has none.</summary>
+    public static TaskCard? CardOf(RunFolder run, Recipe recipe) =>
+        recipe.Task is not null && ReadExamples(run) is [_, ..] examples ? ExampleData.CardOf(recipe, examples) : null;
 
     public static IEnumerable<FilledRow> ReadFilled(RunFolder run) => JsonLines.Read<FilledRow>(run.Filled, Json);
 

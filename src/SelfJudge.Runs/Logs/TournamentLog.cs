@@ -3,6 +3,7 @@ using SelfJudge.Preferences.Data;
 using SelfJudge.Preferences.Methods;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Preferences.Sampling;
+using SelfJudge.Preferences.Tasks;
 using SelfJudge.Preferences.Templates;
 using SelfJudge.Preferences.Tournaments;
 using SelfJudge.Runs.Folders;
@@ -17,6 +18,9 @@ internal sealed record PlayedSample(string Text, ulong Seed, long PolicyVersion,
 {
     public static PlayedSample Of(Completion c, double? score) => new(c.Text, c.Seed, c.PolicyVersion, c.Finish,
         c.Ids.Length, c.LogProbs.Sum(p => (double)p), score, c.Parts?.Thoughts, c.Parts?.Answer);
+
+    public TaskAnswer AnswerTo(string input) =>
+        new(input, Response ?? Text, LogProb, Tokens, Finish == FinishReason.Length);
 }
 
 /// <summary>A triplet that a prompt sent to the trainer, by the places of its two samples.</summary>

@@ -19,6 +19,12 @@ public sealed record Headline(string? Outcome, string? Judge, bool IsJudgeDoubtf
     {
         if (result.Task is { } task)
             return new($"{result.Drift} {task.Conclusion}".Trim(), null, false) { Remedy = result.Handover?.Remedy };
+        if (result.Supervised is { } sft)
+            return new($"On {Amounts.Count(sft.HeldOut, "held-out example")}, the loss per token went from "
+                + $"{sft.LossBefore:0.000} to {sft.LossAfter:0.000}.", null, false)
+            {
+                Remedy = "With few examples, 'align --data FILE' trains for longer, and checks the answers themselves.",
+            };
         if (result is { Handover: null, Teaching: { Accuracy: null } tied } && RunHealth.HasLearnedNothing(result, tied.Stage))
             return new Headline($"{tied.Stage} trained nothing.", JudgeOf(tied, result), IsJudgeDoubtful: true);
         var check = result.JudgeChecks.LastOrDefault(c => c.Warning is not null) ?? (result.JudgeChecks is [.., var last] ? last : null);

@@ -47,7 +47,7 @@ public sealed class DataCatalog
     {
         { Task: null, Batch: { } batch } => new BatchData(folder, batch),
         { Batch: { } batch } => new ExampleData(recipe, TaskLogs.ReadExamples(folder), new BatchData(folder, batch)),
-        { Task: not null } => new ExampleData(recipe),
+        { Task: not null } => new ExampleData(recipe, TaskLogs.Inherited(recipe, folder)),
         _ => WorldGateway.Load(recipe.Data, recipe.Seed, recipe.Evaluation?.Split ?? HeldOutSplit.Test, recipe.Revision,
             recipe.HasGraders(), RunHistory.Find(folder)?.Prompts),
     };

@@ -33,8 +33,8 @@ public sealed class AnswerFileTests : IDisposable
     }
 
     [Theory]
-    [InlineData("answers.csv", "'=1+1,\n\"é\"")]
-    [InlineData("answers.jsonl", "=1+1,\n\"é\"")]
+    [InlineData("answers.csv", "\"'=1+1,")]
+    [InlineData("answers.jsonl", "\"=1+1,")]
     public async Task A_short_file_that_was_cut_at_any_byte_is_continued_to_the_same_file(string name, string stored)
     {
         var path = Path.Combine(_folder.FullName, name);
@@ -42,7 +42,9 @@ public sealed class AnswerFileTests : IDisposable
             .Select(row => new BatchPrompt([], null) { Columns = row }).ToList();
         var whole = await Complete();
 
-        Assert.Equal([stored, stored], PreferenceFiles.ReadRows(path, row => row.GetProperty("model_answer").GetString()!));
+        Assert.Contains(stored, File.ReadAllText(path));
+        Assert.Equal(Enumerable.Repeat("=1+1,\n\"é\"", 2),
+            PreferenceFiles.ReadRows(path, row => row.GetProperty("model_answer").GetString()!));
         Assert.NotEqual(AnswerForm.Full, AnswerFile.FormOf(path, isShort: false));
         for (var length = 0; length <= whole.Length; length++)
         {

@@ -107,11 +107,27 @@ public sealed class AnswerTablesTests : IDisposable
         Assert.Contains(message, (await Assert.ThrowsAsync<UserError>(() => Answer("in.txt", name, upTo: 0))).Message);
     }
 
-    // Through JSON, as a cluster stores them.
+    [Theory]
+    [InlineData("out.csv")]
+    [InlineData("out.xlsx")]
+    [InlineData("out.parquet")]
+    public async Task A_file_that_was_begun_without_scores_goes_on_without_them(string name)
+    {
+        await Answer(Write("in.csv", "prompt\na\nb"), name, upTo: 1);
+        var graded = Prompts("in.csv").ConvertAll(prompt => prompt with { Shape = new() { IsScored = true } });
+
+        var file = await AnswerFile.Of(_folder.In(name), AnswerFile.FormOf(name, false), graded.ToAsyncEnumerable());
+
+        Assert.True(file.IsAnswer(Assert.Single(file.Lines(() => null)), graded[0], Job));
+        Assert.DoesNotContain("score", file.LineOf(graded[1], new PromptResult(1, Job, [], "", 0, [], [], [])));
+    }
+
+    // Through JSON, as a cluster stores them. These tests are of new workbooks, not of copies of the input.
     private List<BatchPrompt> Prompts(string name)
     {
         using var file = new PromptFile(_folder.In(name), name, null);
-        return [.. file.Read(SubmittedModel.Of([])).Select(prompt => BatchPrompt.FromJson(prompt.ToJson()))];
+        return [.. file.Read(SubmittedModel.Of([])).Select(prompt => BatchPrompt.FromJson(prompt.ToJson()))
+            .Select(prompt => prompt with { SheetRow = 0 })];
     }
 
     private async Task Answer(string input, string output, int upTo, bool? keepsSeparator = null, bool crashes = false)

@@ -46,6 +46,18 @@ public sealed class JudgeFeedbackTests
         Assert.Equal(2, Assert.Single(TripletSelection.From(bracket, TripletPattern.BestAgainstWorst).Preferences).Rejected);
     }
 
+    [Theory]
+    [InlineData(4, 0)]
+    [InlineData(8.5, 2)]
+    public async Task The_first_completion_is_rejected_only_if_it_is_clearly_worse(double first, int rejected)
+    {
+        const TripletPattern Pattern = TripletPattern.BestAgainstFirst;
+        var matches = new Matches(new ByNumber(), new Candidates([], ["0", "9", "1", "5"]), [first, 0, 0, 0], null);
+        var bracket = await JudgeFeedback.Tournament(matches, 1, Pattern, Revisions.Latest, null, default);
+        var preference = Assert.Single(TripletSelection.From(bracket, Pattern).Preferences);
+        Assert.Equal((1, rejected), (preference.Chosen, preference.Rejected));
+    }
+
     private static List<string> Numbers(int count, ulong seed) => [.. CounterRandom.Permutation(count, seed).Select(n => $"{n}")];
 
     private static Task<Bracket> Play(IJudge judge, List<string> texts, ulong seed) => JudgeFeedback.Tournament(

@@ -34,6 +34,7 @@ public sealed class FaithfulnessTests
     [InlineData("Nimbus is a pink rose for pots. It grows to 60 cm and is not fragrant.", "not in the row: pots")]
     [InlineData("Nimbus is a pink rose with pink flowers. It grows to 60 cm and is not fragrant.", "repeated: pink")]
     [InlineData("Nimbus is a rose of pink. It grows to 60 cm and is not fragrant.", "unusual wording: of pink")]
+    [InlineData("Nimbus is a rose of 60 cm. It grows to pink and is not fragrant.", "wrong: colour")]
     [InlineData(Row, "copies the row")]
     public void A_faulty_text_loses_to_a_faithful_one_and_is_told_why(string text, string remark)
     {
@@ -87,6 +88,39 @@ public sealed class FaithfulnessTests
         var stored = TaskCard.FromJson(new TaskCard(Plants, new(), Score, null, null).ToJson()).Judge;
         Assert.All(Examples, e =>
             Assert.Equal(Score.FaultsOf(Row, e.Text, false), stored.FaultsOf(Row, e.Text, false)));
+    }
+
+    [Fact]
+    public void A_word_of_both_a_value_and_its_column_is_needed_once() => Assert.DoesNotContain(
+        Score.FaultsOf("name: Nimbus; plant: ice plant", "Nimbus is an ice plant.", false),
+        fault => fault.Kind == FaultKind.Missing);
+
+    [Theory]
+    [InlineData(Row, "Nimbus is a pink rose. It grows to 60 cm and is not fragrant.", false, null)]
+    [InlineData(Row, "Nimbus is a rose. It grows to 60 cm and is not fragrant.", false, "missing: colour")]
+    [InlineData(Row, "Nimbus is a pink rose. It grows to 60 cm and is not fragrant", true, "cut off")]
+    [InlineData("name: Where is my parcel?", "Where is my parcel?", false, "the input is unlike any example")]
+    public void A_review_says_what_to_check_only_where_there_is_doubt(string row, string text, bool isCut,
+        string? check)
+    {
+        var familiar = FamiliarInputs.Fit(Examples.Select(example => example.Record.Text));
+        var card = TaskCard.FromJson(new TaskCard(Plants, new(), Score, null, null, familiar).ToJson());
+
+        var review = Review.Of(card, new(row, text, LogProb: -4, Tokens: 20, isCut));
+
+        Assert.Equal((check, check is not null), (review.Check, review.Doubt >= 50));
+    }
+
+    [Fact]
+    public void The_doubt_of_a_label_rises_as_its_likelihood_falls()
+    {
+        var card = new TaskCard(new() { Answers = AnswerKind.Label }, new(), new(new(), null), ["a"], null);
+
+        var doubts = Array.ConvertAll([0, -0.001, -0.01, -1, -1e6],
+            logProb => Review.Of(card, new("Why?", "a", logProb, 2, false)).Doubt);
+
+        Assert.Equal(doubts.Distinct().Order(), doubts);
+        Assert.Equal((0, 100), (doubts[0], doubts[^1]));
     }
 
     // sacrebleu.sentence_chrf of version 2.6.0.

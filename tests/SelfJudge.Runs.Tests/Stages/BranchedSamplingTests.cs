@@ -29,6 +29,31 @@ public sealed class BranchedSamplingTests
         Assert.Equal([0, 1, 2, 3, 4], cuts);
     }
 
+    [Fact]
+    public async Task After_a_greedy_sample_each_branch_changes_one_decision_at_its_own_place()
+    {
+        // The model prefers token 0 everywhere, and is unsure only at the third place.
+        float[] logProbs = [0, 0, -1, 0, 0, 0];
+        var asked = new SamplePrompt([7], [1, 2, 3, 4], new(1, MaxNewTokens: 6) { GreedyFirst = true });
+
+        var samples = await BranchedSampling.Sample(asked, 1, null, (prompt, _) =>
+            Task.FromResult<SampledSequence[]>([.. prompt.Seeds.Select((_, i) => Draw(prompt, i))]));
+
+        var places =
+            Array.ConvertAll(samples[1..], sample => Assert.Single(sample.Ids.Index(), id => id.Item == 1).Index);
+        Assert.Equal([2, 5], places[..2]);
+        Assert.Distinct(places);
+        Assert.All(samples, sample => Assert.Equal(6, sample.Ids.Length));
+
+        SampledSequence Draw(SamplePrompt prompt, int index)
+        {
+            var chooser = prompt.ChooserOf?.Invoke(index);
+            var rest = logProbs[^prompt.Options.MaxNewTokens..];
+            var ids = Array.ConvertAll(rest, _ => chooser?.Choose([9, 0], 0.5) ?? 0);
+            return new(ids, rest, FinishReason.Length, prompt.Seeds[index], 0);
+        }
+    }
+
     private static SampledSequence Repeat(ulong seed, int tokens) =>
         new([.. Enumerable.Repeat((int)seed, tokens)], [.. Enumerable.Repeat(-(float)seed, tokens)], FinishReason.Length, seed, 0);
 }

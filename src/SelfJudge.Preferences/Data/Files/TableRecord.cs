@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using SelfJudge.Preferences.Data.Workbooks;
 
 namespace SelfJudge.Preferences.Data;
 
@@ -34,6 +35,18 @@ internal sealed record TableShape
     /// <summary>The column that takes the answers; null if they get one of their own.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Fill { get; init; }
+
+    /// <summary>Whether each answer gets a doubt, a check and a hash.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsReviewed { get; init; }
+
+    /// <summary>Whether each answer gets a grader's score.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsScored { get; init; }
+
+    /// <summary>Null unless answers can be written into a copy of the table's workbook.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public WorkbookPlace? Workbook { get; init; }
 
     /// <summary>The columns whose names are made up, because the header leaves them blank.</summary>
     public IReadOnlyList<string> Unnamed { get; init; } = [];

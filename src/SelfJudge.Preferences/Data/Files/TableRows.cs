@@ -1,4 +1,5 @@
 using System.Text.Json;
+using SelfJudge.Preferences.Data.Workbooks;
 
 namespace SelfJudge.Preferences.Data;
 
@@ -11,6 +12,9 @@ internal sealed class TableRows(string file, IEnumerable<TableRecord> records, T
     // The places of the unnamed columns that have values.
     private readonly HashSet<int> _unnamed = [];
     private readonly HashSet<string> _dates = [];
+    private bool _hasOtherHeader;
+
+    public WorkbookPlace? Workbook { get; init; }
 
     /// <summary>Rows are numbered as a spreadsheet shows them.</summary>
     /// <exception cref="DataException">The records are no table.</exception>
@@ -29,6 +33,8 @@ internal sealed class TableRows(string file, IEnumerable<TableRecord> records, T
             Separator = separator,
             Unnamed = [.. _unnamed.Select(MadeUpName)],
             Dates = [.. _dates],
+            Workbook = Workbook is null || _hasOtherHeader ? null
+                : Workbook with { Columns = [.. Workbook.Columns.Select((n, i) => n == "" ? MadeUpName(i) : n)] },
         };
         return Rows().Select(row => row with { Types = types, Shape = shape });
     }
@@ -48,6 +54,7 @@ internal sealed class TableRows(string file, IEnumerable<TableRecord> records, T
             var row = new SourceRow(file, place + 1, null, null) { CleanNumber = place + 1 - surplus };
             if (!layouts.ReadsAsBefore && header.Repeated(record) is { } repeated)
             {
+                _hasOtherHeader |= !repeated.SequenceEqual(names);
                 names = Checked(repeated);
                 row = row with { Skipped = "a repeated header" };
             }
@@ -71,11 +78,13 @@ internal sealed class TableRows(string file, IEnumerable<TableRecord> records, T
                 Problem = $"the row has {record.Cells.Length} cells and the header {names.Length}: the first line "
                     + "names the columns, and a text that contains the delimiter stands in double quotes",
             };
+        var isGuarded = !layouts.ReadsAsBefore && names.Zip(record.Cells, ResultColumns.MarksResults).Contains(true);
         var texts = new Dictionary<string, string?>();
         var values = new Dictionary<string, object?>();
         foreach (var (i, given) in names.Take(layouts.IsForAnswers ? names.Length : record.Cells.Length).Index())
         {
             var text = record.Cells.ElementAtOrDefault(i) is [_, ..] cell ? cell : null;
+            text = isGuarded && text is not null ? FormulaGuard.Removed(text) : text;
             if (given == "" && !string.IsNullOrWhiteSpace(text) && !layouts.ReadsAsBefore)
                 _unnamed.Add(i);
             if (given == "" && !_unnamed.Contains(i))

@@ -15,6 +15,10 @@ internal static class NamedColumns
         { Keys = [.. named, .. named.SelectMany(p => p.Split('.'))] };
     }
 
+    /// <summary>Whether a row has a text or an empty cell at a path.</summary>
+    public static bool Has(JsonElement row, string path) =>
+        Find(row, path) is { } value ? value.ValueKind == JsonValueKind.String : row.Has(path);
+
     private static RowComparison Read(JsonElement row, ColumnPaths paths)
     {
         if (paths.Prompt is null)

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using SelfJudge.Preferences.Data.Tasks;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Preferences.Settings;
 using SelfJudge.Preferences.Templates;
@@ -63,6 +64,9 @@ internal sealed record RowLayouts
     /// <summary>Whether each row is to be given back with its answer, even one without a prompt.</summary>
     public bool IsForAnswers { get; init; }
 
+    /// <summary>Whether a task reads the rows. It takes a workbook's numbers as they are shown.</summary>
+    public bool IsForTask { get; init; }
+
     /// <summary>Whether rows are wanted whole, and not only what their layout reads.</summary>
     public bool KeepsRows { get; init; }
 
@@ -98,7 +102,14 @@ internal sealed record RowLayouts
     public static RowLayouts OfPrompts(int revision) => new(KnownLayouts.Pairs, KnownLayouts.Prompts) { Revision = revision };
 
     /// <summary>Whole rows of a table whose header has some of these columns.</summary>
-    public static RowLayouts OfTable(params string[] columns) => new(columns) { KeepsRows = true, IsForAnswers = true };
+    public static RowLayouts OfTable(params string[] columns) =>
+        new(columns) { KeepsRows = true, IsForAnswers = true, IsForTask = true };
+
+    /// <summary>A task's examples in the known layouts.</summary>
+    public static RowLayouts OfExamples => Known with { KeepsRows = true, IsForTask = true };
+
+    /// <summary>The columns that a user has named; null if layouts are told by their columns.</summary>
+    public ColumnPaths? Named => _paths;
 
     /// <summary>The one that a user describes, or else those that are known.</summary>
     public static RowLayouts By(ColumnPaths? columns, int revision = Revisions.Latest) =>
@@ -151,6 +162,9 @@ internal sealed record RowLayouts
     {
         if (_given is not null)
             return $"Rows must have {string.Join(", ", _given.Columns.Select(c => $"\"{c}\""))}";
+        if (!TakesPrompts && TaskRows.UsualColumns([.. columns]) is { } usual)
+            return $"For single answers, write --columns prompt={usual.Prompt},chosen={usual.Chosen}, or give the file "
+                + "to 'align' as it is";
         var known = $"The known layouts are {string.Join("; ", _pairs.Concat(_answers).Select(l => l.Name))}. ";
         return TakesPrompts ? known + "Or give each row a \"prompt\"" : WinnerColumns.Advice(columns)
             ?? known + $"If one column always has the better answer, name the columns: {ColumnsOption}";
@@ -263,6 +277,9 @@ internal sealed record RowLayouts
     private RowLayout? PairOf(JsonElement row, HashSet<string> columns)
     {
         var found = Find(_pairs.Where(layout => layout != DialoguePairs.Axolotl), columns);
+        if (found?.Columns is ["instruction" or "question" or "input", .., "chosen", "rejected"] && !ReadsAsBefore
+            && row.Value("chosen") is { ValueKind: JsonValueKind.Array } turns && turns.GetArrayLength() > 1)
+            return HhDialogue.Layout;
         return found == HhDialogue.Layout && !ReadsAsBefore ? DialoguePairs.Of(row) ?? found : found;
     }
 

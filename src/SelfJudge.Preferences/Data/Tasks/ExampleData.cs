@@ -22,6 +22,10 @@ internal sealed class ExampleData : TrainingData
 {
     private const int MostHeldOut = 200;
 
+    // A run that learns corrections repeats this many earlier examples, or as many as there are new ones.
+    private const int RepeatedInSelfPlay = 32, RepeatedInSft = 400;
+    private const int FewestPrompts = 32;
+
     private readonly Recipe _recipe;
     private readonly Func<long, IReadOnlyList<Turn>> _prompt;
 
@@ -36,20 +40,27 @@ internal sealed class ExampleData : TrainingData
     }
 
     /// <summary>Reads a recipe's files.</summary>
+    /// <param name="inherited">The examples of the run that this one continues.</param>
     /// <exception cref="DataException">A file is wrong.</exception>
-    public ExampleData(Recipe recipe)
+    public ExampleData(Recipe recipe, List<TaskExample>? inherited = null)
     {
         _recipe = recipe;
         var data = recipe.Data;
         var files = data.Sources.Select(source => source.Path).Prepend(data.Pairs).OfType<string>();
         Rows = [.. files.SelectMany(file => TaskRows.Examples(file, recipe.Task!, data, Report))];
-        var usable = Rows.FindAll(row => row.Prompt[^1].Content != "");
-        Examples = Split([.. from row in usable
-                             where row.Given is not null
-                             select new TaskExample(row.Prompt, row.Given!, row.Place, row.Prompt[^1].Row)]);
+        Corrections.CheckHashes(Rows, isContinued: inherited is not null);
+        var isExample = Rows.Where(IsUsable)
+            .ToLookup(row => row is { Given: not null, Author: not Authorship.Unchecked });
+        List<TaskExample> given =
+            [.. isExample[true].Select(row => new TaskExample(row.Prompt, row.Given!, row.Place, row.Prompt[^1].Row))];
+        Added = inherited is null ? null : [.. given.ExceptBy(inherited.Select(ContentOf), ContentOf)];
+        Examples = inherited is null ? Split(given) : Merge(inherited, Added!);
         var more = data.Prompts is null ? [] : TaskRows.Prompts(data.Prompts, recipe.Task!, Report, null, true);
-        var prompts = usable.Where(row => row.Given is null).Concat(more.Where(row => row.Prompt[^1].Content != ""))
+        var prompts = isExample[false].Concat(more.Where(IsUsable))
             .Select(row => row.Prompt).ExceptBy(HeldOutPrompts.Select(KeyOf), KeyOf).ToList();
+        // Learning only the corrections would undo what self-play has gained.
+        if (inherited is not null)
+            prompts.AddRange(Learned.TakeLast(FewestPrompts - prompts.Count).Select(example => example.WithRow()));
         var order = new EpochOrder(prompts.Count, Seeds.Derive(recipe.Seed, "prompts"), reshuffles: true);
         // Plans ask for typical prompts even where there are none to play.
         _prompt = n => prompts.Count > 0 ? prompts[order[n]] : Examples[(int)(n % Examples.Count)].Prompt;
@@ -63,20 +74,19 @@ internal sealed class ExampleData : TrainingData
 
     public List<TaskExample> Examples { get; }
 
+    /// <summary>The examples that the continued run did not have; null unless this run learns corrections.</summary>
+    public List<TaskExample>? Added { get; }
+
     public List<TaskExample> Learned => Examples.FindAll(example => !example.IsHeldOut);
 
     public List<TaskExample> HeldOut => Examples.FindAll(example => example.IsHeldOut);
 
-    public TaskCard Card => field ??= new(_recipe.Task!, _recipe.Answering,
-        new(_recipe.Judge.Faithfulness,
-            _recipe.ChecksFaithfulness ? WritingHabits.Fit(Learned.Select(example => example.ToDescription())) : null),
-        _recipe.Task!.Answers == AnswerKind.Label ? [.. Examples.Select(example => example.Answer).Distinct()] : null,
-        _recipe.Task.Answers == AnswerKind.Json ? AnswerShapes.SchemaOf(Learned.Select(e => e.Answer)) : null);
+    public TaskCard Card => field ??= CardOf(_recipe, Examples);
 
     public override int? PromptCount { get; }
 
     public override IReadOnlyList<PreferenceExample> Answers => field ??=
-        Learned.ConvertAll(example => new PreferenceExample(example.Prompt, example.Answer, "") { IsAnswer = true });
+        Taught().ConvertAll(example => new PreferenceExample(example.Prompt, example.Answer, "") { IsAnswer = true });
 
     public override IReadOnlyList<IReadOnlyList<Turn>> HeldOutPrompts => HeldOut.ConvertAll(e => e.WithRow());
 
@@ -92,9 +102,41 @@ internal sealed class ExampleData : TrainingData
 
     public override IReadOnlyList<Turn> Prompt(long n) => _prompt(n);
 
+    public static TaskCard CardOf(Recipe recipe, List<TaskExample> examples)
+    {
+        var learned = examples.FindAll(example => !example.IsHeldOut);
+        var habits = recipe.ChecksFaithfulness ? WritingHabits.Fit(learned.Select(e => e.ToDescription())) : null;
+        var kind = recipe.Task!.Answers;
+        return new(recipe.Task, recipe.Answering, new(recipe.Judge.Faithfulness, habits),
+            kind == AnswerKind.Label ? [.. examples.Select(example => example.Answer).Distinct()] : null,
+            kind == AnswerKind.Json ? AnswerShapes.SchemaOf(learned.Select(example => example.Answer)) : null,
+            FamiliarInputs.Fit(examples.Select(example => example.Prompt[^1].Content)));
+    }
+
     /// <summary>Records that differ only in case and blanks are equal.</summary>
     public static string KeyOf(IReadOnlyList<Turn> prompt) =>
         string.Join(' ', prompt.SelectMany(turn => Word.WithMarks(turn.Content)));
+
+    private static bool IsUsable(PromptRow row) => row.Error is null && row.Prompt[^1].Content != "";
+
+    private static (string Input, string Answer) ContentOf(TaskExample e) => (KeyOf(e.Prompt), e.Answer);
+
+    // A correction replaces earlier examples of its input, and is always learned.
+    private static List<TaskExample> Merge(List<TaskExample> inherited, List<TaskExample> added)
+    {
+        var replaced = added.Select(example => KeyOf(example.Prompt)).ToHashSet();
+        return [.. inherited.Where(example => !replaced.Contains(KeyOf(example.Prompt))), .. added];
+    }
+
+    private List<TaskExample> Taught()
+    {
+        if (Added is null)
+            return Learned;
+        var earlier = Learned[..^Added.Count];
+        new CounterRandom(Seeds.Derive(_recipe.Seed, "repeated")).Shuffle(earlier);
+        var repeated = _recipe.Stages[0].Spec.IsRollout ? RepeatedInSelfPlay : RepeatedInSft;
+        return [.. Added, .. earlier.Take(Math.Max(repeated, Added.Count))];
+    }
 
     private List<TaskExample> Split(List<TaskExample> examples)
     {

@@ -45,18 +45,19 @@ internal static class SheetRows
         {
             var record = task.RecordOf(row.Value!.Value);
             var given = TaskRecipe.CellOf(row.Value.Value, fill);
-            if (record == "" && given == "")
-                report.Skip(PreferenceFiles.EmptyPrompt, row.Place);
+            var error = record == "" && given == "" ? PreferenceFiles.EmptyPrompt
+                : ErrorCells.Find(row.Value.Value, column => known.Contains(column, TaskRecipe.Columns));
+            if (error is not null)
+                report.Skip(error, row.Place);
             else
                 report.Keep();
             var prompt = task.WithSystem([new Turn(Role.User, record)]);
             prompt = forGraders ? GraderRows.Attach(prompt, row, Revisions.Latest, report) : prompt;
-            yield return new PromptRow(prompt, row.Original!.Value)
+            yield return PromptRow.Of(prompt, row) with
             {
-                Shape = (row.Shape ?? new()) with { Fill = fill },
+                Shape = (row.Shape ?? new()) with { Fill = fill, IsReviewed = true },
                 Given = given == "" ? null : given,
-                Error = record == "" && given == "" ? PreferenceFiles.EmptyPrompt : null,
-                Place = row.Place,
+                Error = error,
             };
         }
     }

@@ -18,6 +18,8 @@ internal static class TaskRows
     {
         if (columns is not null)
             return columns is { Rejected: null, NamesOnlyPrompts: false };
+        if (FirstRows(path, [ResultColumns.Hash]).Exists(Corrections.HasHashes))
+            return true;
         var hasAnswers = false;
         try
         {
@@ -45,9 +47,11 @@ internal static class TaskRows
     }
 
     /// <summary>The columns of a plain table such as question and answer; null for any other file.</summary>
-    public static ColumnPaths? UsualColumns(string path)
+    public static ColumnPaths? UsualColumns(string path) =>
+        UsualColumns(FirstColumns(path, [.. PromptNames, .. AnswerNames]));
+
+    public static ColumnPaths? UsualColumns(List<string> columns)
     {
-        var columns = FirstColumns(path, [.. PromptNames, .. AnswerNames]);
         List<string> Among(IEnumerable<string> names) => [.. columns.Intersect(names, TaskRecipe.Columns)];
         return Among(PromptNames) is [var prompt] && Among(AnswerNames) is [var answer]
             && Among(["instruction", "chosen", "rejected", "kto_tag"]) is []
@@ -55,16 +59,9 @@ internal static class TaskRows
     }
 
     /// <summary>The rows of a file of examples. Those without an answer are prompts.</summary>
-    public static IEnumerable<PromptRow> Examples(string path, TaskRecipe task, DataRecipe data, DataReport report)
-    {
-        if (task.Fill is not null)
-            return SheetRows.Read(path, task, report, forGraders: true);
-        var rows = (data.Columns ?? UsualColumns(path)) is not { } named
-            ? PreferenceFiles.StreamExamples(path, report, data.MaxMalformed)
-            : PreferenceFiles.StreamQuestions(path, report, named with { Chosen = "" }, true, isBatch: true)
-                .Select(row => row with { Given = AnswerOf(row, named.Chosen) });
-        return rows.Select(row => row with { Prompt = task.WithSystem(row.Prompt) });
-    }
+    public static IEnumerable<PromptRow> Examples(string path, TaskRecipe task, DataRecipe data, DataReport report) =>
+        Corrections.Attributed([.. WithAnswers(path, task, data, report)
+            .Select(row => row with { Prompt = task.WithSystem(row.Prompt) })]);
 
     /// <summary>The rows of a later file, as the model was taught to see them.</summary>
     /// <param name="columns">If a user names a column of prompts, no record is made.</param>
@@ -78,8 +75,38 @@ internal static class TaskRows
             return SheetRows.Whole(path, report, "instruction").Select(row => Instructed(row, task, report));
         if (task.From is [var taught] && TaskRecipe.NameIn(own, taught) is { } prompt)
             columns = new() { Prompt = prompt, System = own.Find(PromptColumns.IsSystem) };
-        return PreferenceFiles.StreamQuestions(path, report, columns, forGraders, isBatch: true)
+        return PreferenceFiles.StreamQuestions(path, report, columns, forGraders, isBatch: true, isForTask: true)
             .Select(row => row with { Prompt = task.WithSystem(row.Prompt) });
+    }
+
+    private static IEnumerable<PromptRow> WithAnswers(string path, TaskRecipe task, DataRecipe data, DataReport report)
+    {
+        var first = FirstRows(path, [ResultColumns.Hash]);
+        // Full results have each row's record as their prompt.
+        if (first.Exists(row => ResultColumns.IsResult(row) && AnswerRows.WinnerOf(row) is not null))
+            return Named(new() { Prompt = "prompt", Chosen = ResultColumns.Answer }).Select(Hashed);
+        if (task.Fill is not null)
+            return SheetRows.Read(path, task, report, forGraders: true);
+        if (data.Columns is null && first.Exists(Corrections.HasHashes))
+            return Prompts(path, task, report, null, forGraders: true).Select(row => Answered(row,
+                ResultColumns.AnswerOf(row.Columns) ?? throw new DataException($"{path}: there is no column "
+                    + "\"answer\": name the column of the answers with --fill")));
+        return (data.Columns ?? UsualColumns(path)) is { } named ? Named(named)
+            : PreferenceFiles.StreamExamples(path, report, data.MaxMalformed);
+
+        IEnumerable<PromptRow> Named(ColumnPaths columns) =>
+            Prompts(path, task, report, columns with { Chosen = "" }, true)
+                .Select(row => Answered(row, columns.Chosen));
+
+        PromptRow Hashed(PromptRow row) => Corrections.HasHashes(row.Columns) ? row : row with { Given = null };
+
+        PromptRow Answered(PromptRow row, string column)
+        {
+            if (row.Error is not null || ErrorCells.Find(row.Columns, name => name == column) is not { } error)
+                return row with { Given = AnswerOf(row, column) };
+            report.Note($"{error}, which is no answer", row.Place);
+            return row;
+        }
     }
 
     // Examples join these two columns, where a batch of any other model reads only the first.
@@ -87,9 +114,13 @@ internal static class TaskRows
     {
         try
         {
-            report.Keep();
+            var error = ErrorCells.Find(row.Value!.Value, PromptColumns.IsOne);
+            if (error is null)
+                report.Keep();
+            else
+                report.Skip(error, row.Place);
             var prompt = GraderRows.Attach(KnownLayouts.Alpaca(row.Value!.Value), row, Revisions.Latest, report);
-            return new(task.WithSystem(prompt), row.Original!.Value) { Shape = row.Shape, Place = row.Place };
+            return PromptRow.Of(task.WithSystem(prompt), row) with { Error = error };
         }
         catch (KeyNotFoundException e)
         {
@@ -106,11 +137,14 @@ internal static class TaskRows
         return text.Trim() is [_, ..] answer ? answer.ReplaceLineEndings("\n") : null;
     }
 
-    private static List<string> FirstColumns(string path, string[] known)
+    private static List<string> FirstColumns(string path, string[] known) =>
+        [.. FirstRows(path, known).SelectMany(row => row.Columns()).Distinct()];
+
+    private static List<JsonElement> FirstRows(string path, string[] known)
     {
         try
         {
-            return SheetRows.ColumnsOf(SheetRows.Whole(path, new DataReport(), known).Take(RowsLookedAt));
+            return [.. SheetRows.Whole(path, new DataReport(), known).Take(RowsLookedAt).Select(r => r.Value!.Value)];
         }
         catch (DataException)
         {

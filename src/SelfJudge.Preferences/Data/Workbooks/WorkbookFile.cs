@@ -1,0 +1,101 @@
+using System.IO.Compression;
+using DocumentFormat.OpenXml;
+using DocumentFormat.OpenXml.Packaging;
+using DocumentFormat.OpenXml.Spreadsheet;
+
+namespace SelfJudge.Preferences.Data.Workbooks;
+
+/// <summary>Opens .xlsx files, and finds their sheets, rows and cells.</summary>
+internal static class WorkbookFile
+{
+    public const int MostRows = 1 << 20, MostColumns = 1 << 14;
+
+    private const int Letters = 26;
+
+    /// <exception cref="DataException">The file is damaged, or beyond the bounds.</exception>
+    public static T Read<T>(string file, Func<WorkbookPart, T> read)
+    {
+        try
+        {
+            CheckLengths(file);
+            using var stream = File.OpenRead(file);
+            using var document = SpreadsheetDocument.Open(stream, isEditable: false);
+            return read(document.WorkbookPart ?? throw new IOException("it has no sheet"));
+        }
+        catch (Exception e) when (e is not (OutOfMemoryException or DataException))
+        {
+            throw new DataException($"{file}: not a workbook that can be read ({e.Message.TrimEnd('.')}): save it "
+                + "again as .xlsx, without a password");
+        }
+    }
+
+    /// <summary>The sheets that have cells, unlike those of charts. Hidden ones come last.</summary>
+    public static List<string> Sheets(string file) => Read<List<string>>(file, book =>
+        Worksheets(book).Select(sheet => sheet.Name).ToList() is [_, ..] names ? names
+        : throw new IOException("it has no sheet with cells"));
+
+    public static WorksheetPart PartOf(WorkbookPart book, string sheet) =>
+        Worksheets(book).First(each => each.Name == sheet).Part;
+
+    /// <summary>The elements of one kind in a part, without holding the whole part in memory.</summary>
+    public static IEnumerable<T> Stream<T>(OpenXmlPart part)
+        where T : OpenXmlElement
+    {
+        using var reader = OpenXmlReader.Create(part);
+        while (reader.Read())
+            if (reader.ElementType == typeof(T) && reader.IsStartElement)
+                yield return (T)reader.LoadCurrentElement()!;
+    }
+
+    /// <summary>A row's number, from 1. Rows may leave it out.</summary>
+    public static int NumberOf(Row row, int previous) =>
+        (row.RowIndex?.Value ?? previous + 1L) is var number && number > previous && number <= MostRows ? (int)number
+        : throw new IOException($"row {number} is out of place");
+
+    /// <summary>A row's cells with their columns, from 0. Cells may leave out their address.</summary>
+    public static IEnumerable<(int Column, Cell Cell)> CellsOf(Row row)
+    {
+        var column = -1;
+        foreach (var cell in row.Elements<Cell>())
+            yield return (column = cell.CellReference?.Value is { } address ? ColumnOf(address) : column + 1, cell);
+    }
+
+    /// <summary>The column of an address such as B7, from 0.</summary>
+    public static int ColumnOf(string address)
+    {
+        var letters = address.ToUpperInvariant().TakeWhile(char.IsAsciiLetter).Take(4);
+        return letters.Aggregate(0, (sum, letter) => sum * Letters + letter - 'A' + 1)
+            is > 0 and <= MostColumns and var n
+            ? n - 1 : throw new IOException($"there is no cell {address}");
+    }
+
+    public static string LettersOf(int column) =>
+        (column < Letters ? "" : LettersOf(column / Letters - 1)) + (char)('A' + column % Letters);
+
+    private static IEnumerable<(string Name, WorksheetPart Part)> Worksheets(WorkbookPart book) =>
+        from sheet in book.Workbook!.Descendants<Sheet>()
+        let part = book.Parts.FirstOrDefault(each => each.RelationshipId == sheet.Id?.Value).OpenXmlPart
+        where part is WorksheetPart
+        orderby sheet.State?.InnerText is not (null or "visible")
+        select ($"{sheet.Name}", (WorksheetPart)part);
+
+    // The library holds whatever it unpacks, so each text is measured first.
+    private static void CheckLengths(string file)
+    {
+        using var archive = ZipFile.OpenRead(file);
+        var parts = archive.Entries.Where(entry => RowFiles.Ends(entry.Name, ".xml", ".rels")).ToList();
+        RowFiles.CheckUnpacked(file, new FileInfo(file).Length, parts.Sum(part => part.Length));
+        var buffer = new byte[1 << 16];
+        foreach (var part in parts.Where(part => part.Length > JsonRows.MaxRowBytes))
+        {
+            using var stream = part.Open();
+            for (var length = 0; stream.Read(buffer) is > 0 and var count;)
+            {
+                var piece = buffer.AsSpan(0, count);
+                length = piece.IndexOf("</"u8) >= 0 ? 0 : length + count;
+                if (length > JsonRows.MaxRowBytes)
+                    throw new DataException($"{file}: {RowFiles.TooLong}");
+            }
+        }
+    }
+}

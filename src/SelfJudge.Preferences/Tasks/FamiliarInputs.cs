@@ -1,0 +1,38 @@
+using SelfJudge.Preferences.Faithfulness;
+
+namespace SelfJudge.Preferences.Tasks;
+
+/// <summary>
+/// The words of the examples' inputs. A model may be very sure of its answer to an input without them.
+/// </summary>
+/// <param name="MostNew">The highest share of other words that is still usual.</param>
+internal sealed record FamiliarInputs(HashSet<string> Stems, double MostNew)
+{
+    private const int MostExamples = 2000;
+
+    // Later rows bring new names, even if the examples repeat theirs.
+    private const double AlwaysAllowed = 0.6, UsualShare = 0.98;
+
+    public static FamiliarInputs Fit(IEnumerable<string> inputs)
+    {
+        var examples = inputs.Distinct().TakeLast(MostExamples).Select(StemsOf).ToList();
+        var counts = examples.SelectMany(stems => stems).CountBy(stem => stem).ToDictionary();
+        // Each example is measured against all the others.
+        var shares = examples.Select(stems => Share(stems, stem => counts[stem] == 1)).Order();
+        var usual = shares.ElementAtOrDefault((int)(UsualShare * examples.Count));
+        return new([.. counts.Keys], Math.Max(AlwaysAllowed, usual));
+    }
+
+    public bool IsUnlike(string input) => Share(StemsOf(input), stem => !Stems.Contains(stem)) > MostNew;
+
+    // By letters, because any text has the short words of its language.
+    private static double Share(HashSet<string> stems, Func<string, bool> isNew) =>
+        stems.Where(isNew).Sum(stem => stem.Length) / Math.Max(1.0, stems.Sum(stem => stem.Length));
+
+    private static HashSet<string> StemsOf(string input) =>
+    [
+        .. from cell in new RecordText(input).Cells
+           from word in cell.ValueWords
+           select char.IsDigit(word.Stem[0]) ? "0" : word.Stem,
+    ];
+}

@@ -1,0 +1,67 @@
+using SelfJudge.Preferences.Faithfulness;
+using SelfJudge.Preferences.Statistics;
+
+namespace SelfJudge.Preferences.Tasks;
+
+/// <summary>What a task's model has written for one input.</summary>
+/// <param name="LogProb">Of all its tokens together.</param>
+internal sealed record TaskAnswer(string Input, string Text, double LogProb, int Tokens, bool IsCutOff)
+{
+    /// <summary>Whether the model did not see the input's beginning.</summary>
+    public bool IsInputCut { get; init; }
+}
+
+/// <summary>Tells a user whether to look at an answer, and at what.</summary>
+/// <param name="Doubt">From 0 to 100. It depends on no other row, and is no probability.</param>
+/// <param name="Check">Null below <see cref="WorthChecking"/>.</param>
+/// <param name="Columns">The cells that seem missing or wrong.</param>
+internal sealed record Review(int Doubt, string? Check, string[] Columns)
+{
+    public const int WorthChecking = 50;
+
+    // What gives a doubt of 50: a judge's cost, or the nats of a whole answer, or those of each token of a free text.
+    private const double DoubtfulCost = 7, DoubtfulNats = 0.25, DoubtfulNatsOfToken = 1;
+    private const double OddsOfAlarm = 9;
+
+    public static Review Of(TaskCard card, TaskAnswer answer)
+    {
+        var faults = card.Judge.FaultsOf(answer.Input, answer.Text, isCutOff: false);
+        var alarms = Alarms(card, answer).ToList();
+        var odds = OddsOf(card, answer, faults) + OddsOfAlarm * alarms.Count;
+        var doubt = (int)Math.Round(100 * odds / (1 + odds));
+        if (doubt < WorthChecking)
+            return new(doubt, null, []);
+        // The costliest faults explain the doubt, even if the judge is not certain of them.
+        var costs = card.Judge.Weights;
+        var highest = faults.Select(costs.CostOf).DefaultIfEmpty().Max();
+        var named = faults.Where(fault => fault.IsLikely && fault.Kind != FaultKind.Phrasing
+            || costs.CostOf(fault) > highest / 2).Select(fault => fault with { Certainty = 1 }).ToList();
+        var columns = named.Where(fault => fault.Kind is FaultKind.Missing or FaultKind.Contradicted);
+        var check = alarms.Count > 0 ? string.Join("; ", alarms) : FaithfulnessScore.Describe(named);
+        return new(doubt, check ?? "the model is unsure", [.. columns.Select(fault => fault.Subject).Distinct()]);
+    }
+
+    private static double OddsOf(TaskCard card, TaskAnswer answer, List<Fault> faults)
+    {
+        var nats = Math.Max(0, -answer.LogProb);
+        var ofToken = nats / Math.Max(1, answer.Tokens);
+        if (card.Judge.Habits is not null)
+            return -card.Judge.GradeOf(faults, -ofToken).Values[0] / DoubtfulCost;
+        // The root spreads out the many answers that are nearly certain.
+        return card.Task.Answers == AnswerKind.Text ? ofToken / DoubtfulNatsOfToken : Math.Sqrt(nats / DoubtfulNats);
+    }
+
+    private static IEnumerable<string> Alarms(TaskCard card, TaskAnswer answer)
+    {
+        if (card.Familiar?.IsUnlike(answer.Input) == true)
+            yield return "the input is unlike any example";
+        if (answer.IsInputCut)
+            yield return "the input was too long";
+        if (answer.IsCutOff)
+            yield return "cut off";
+        if (string.IsNullOrWhiteSpace(answer.Text))
+            yield return "empty";
+        if (card.Task.Answers == AnswerKind.Text && Degeneration.Loops(answer.Text))
+            yield return "repeats itself";
+    }
+}
