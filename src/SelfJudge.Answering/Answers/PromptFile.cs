@@ -179,7 +179,8 @@ internal sealed partial class PromptFile(string path, string name, ColumnPaths? 
             IsCut = _cut.Contains(index),
             Shape = index > 0 || Taught is null && model.Graders is null ? prompt.Shape
                 : (prompt.Shape
-                ?? new()) with { IsReviewed = Taught is not null, IsScored = model.Graders is not null },
+                ?? new()) with
+                { IsReviewed = Taught is not null, IsScored = model.Graders is not null },
         });
 
     public void Dispose() => Temporary?.Delete(recursive: true);

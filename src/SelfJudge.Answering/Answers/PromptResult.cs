@@ -92,8 +92,12 @@ internal sealed record PromptResult(int Index, string Job, IReadOnlyList<PromptT
         var answer = new TaskAnswer(Prompt[^1].Content, Response ?? Answer, winner.LogProb, winner.Tokens,
             winner.Finish == FinishReason.Length);
         var review = Review.Of(card, answer with { IsInputCut = PromptCut });
-        return this with { Doubt = review.Doubt, Check = review.Check,
-            Hash = AnswerHash.Of(answer.Input, answer.Text) };
+        return this with
+        {
+            Doubt = review.Doubt,
+            Check = review.Check,
+            Hash = AnswerHash.Of(answer.Input, answer.Text)
+        };
     }
 
     public string ToJson() => JsonSerializer.Serialize(this, Json);

@@ -112,13 +112,16 @@ internal sealed class TaskPlanner(AlignOptions options, List<string> files, Clus
         if (isGraded && data.PromptCount == 0)
             throw new UserError("--grader judges the model's own answers: add rows without an answer, or --prompts");
         if (data.PromptCount is > 0 and var prompts && (isGraded || recipe.ChecksFaithfulness))
-            stages.Add(SelfPlay(prompts) with { Judge = isGraded ? GraderRecipe.All : null });
+            stages.Add(isGraded ? Graded(SelfPlay(prompts)) : SelfPlay(prompts));
         recipe = recipe with { Stages = stages, Control = stages.Count > 1 ? stages[0].Name : null };
         return recipe with
         {
             Stages = stages.ConvertAll(s => Overrides.Touches(recipe, s.Name, "epochs") ? s with { Steps = 0 } : s),
         };
     }
+
+    // A grader's scores may be of any size, so likelihood could outweigh them.
+    private static StageRecipe Graded(StageRecipe stage) => stage with { Judge = GraderRecipe.All, Prior = new() };
 
     private StageRecipe SelfPlay(int prompts)
     {

@@ -33,9 +33,12 @@ internal static class TaskStages
         Samples = 7,
         Branch = 1,
         Triplets = TripletPattern.BestAgainstFirst,
-        Loss = new() { NllWeight = 1 },
+        // Of two answers that are about as good, the likelier wins, so that the model settles on one way to write.
+        Prior = new() { Weight = 0.4 },
+        // Imitation changes only the decision in which the winner differs. DPO also moves what is right already.
+        Loss = new() { NllWeight = 8 },
         Replay = 1,
-        LearningRate = 0.4 * sft.LearningRate,
+        LearningRate = 0.7 * sft.LearningRate,
         Schedule = DecayShape.Cosine,
         Warmup = 0.15,
         Optimizer = sft.Optimizer,

@@ -1,5 +1,6 @@
 using SelfJudge.Modeling.Hosting;
 using SelfJudge.Modeling.Learning;
+using SelfJudge.Modeling.Tokenizers;
 using SelfJudge.Preferences.Faithfulness;
 using SelfJudge.Preferences.Judging;
 using SelfJudge.Preferences.Sampling;
@@ -7,7 +8,9 @@ using SelfJudge.Runs.Models;
 
 namespace SelfJudge.Runs.Judging;
 
-/// <summary>The faithfulness score with the model that gives its likelihoods. Equal answers are read once.</summary>
+/// <summary>
+/// The faithfulness score with the model that gives its likelihoods. Shared beginnings are read once.
+/// </summary>
 internal sealed class FaithfulnessJudge(IModelHost host, string model, FaithfulnessScore score) : PointwiseJudge
 {
     public override async Task<IReadOnlyList<Grade>> Grade(Candidates candidates, Cohort? cohort,
@@ -15,9 +18,10 @@ internal sealed class FaithfulnessJudge(IModelHost host, string model, Faithfuln
     {
         var answers = candidates.Texts.Select((_, i) => Encode(candidates, i)).ToList();
         var distinct = answers.DistinctBy(KeyOf).ToList();
-        var read = await HostCalls.WithBackOff(host.Time, () => host.LogProbsAsync(model, distinct, cancellation),
+        var prompts = distinct.ConvertAll(ToPrompt);
+        var read = await HostCalls.WithBackOff(host.Time, () => host.GradeAsync(model, prompts, cohort, cancellation),
             cancellation);
-        var logProbs = distinct.Select(KeyOf).Zip(read).ToDictionary();
+        var logProbs = distinct.Select(KeyOf).Zip(read.Select(reading => reading.LogProb)).ToDictionary();
         var ends = host.DescriptionOf(model).Config.EosTokenIds;
         return [.. answers.Zip(candidates.Texts, (answer, text) =>
         {
@@ -30,6 +34,14 @@ internal sealed class FaithfulnessJudge(IModelHost host, string model, Faithfuln
     }
 
     private static string KeyOf(ResponseSequence answer) => string.Join(',', answer.Response);
+
+    // No question follows the answer, so only the reading's log-probability means anything.
+    private GradePrompt ToPrompt(ResponseSequence answer)
+    {
+        var positions = host.DescriptionOf(model).Config.MaxPositionEmbeddings;
+        int[] ids = [.. answer.Prompt.Concat(answer.Response).TakeLast(positions)];
+        return new(ids, Yes: 0, No: 1, Scored: Math.Max(1, ids.Length - answer.Response.Length)..ids.Length);
+    }
 
     private ResponseSequence Encode(Candidates candidates, int index)
     {
