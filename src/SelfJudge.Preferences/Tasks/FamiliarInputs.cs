@@ -23,16 +23,20 @@ internal sealed record FamiliarInputs(HashSet<string> Stems, double MostNew)
         return new([.. counts.Keys], Math.Max(AlwaysAllowed, usual));
     }
 
-    public bool IsUnlike(string input) => Share(StemsOf(input), stem => !Stems.Contains(stem)) > MostNew;
+    public bool IsUnlike(string input)
+    {
+        // In a short record, two new names are most of the words.
+        var cells = new RecordText(input).Cells;
+        var known = cells.Count(cell => cell.Value.Any(char.IsLetter) && Stems.IsSupersetOf(StemsOf(cell)));
+        return 3 * known < cells.Count && Share(StemsOf(input), stem => !Stems.Contains(stem)) > MostNew;
+    }
 
     // By letters, because any text has the short words of its language.
     private static double Share(HashSet<string> stems, Func<string, bool> isNew) =>
         stems.Where(isNew).Sum(stem => stem.Length) / Math.Max(1.0, stems.Sum(stem => stem.Length));
 
-    private static HashSet<string> StemsOf(string input) =>
-    [
-        .. from cell in new RecordText(input).Cells
-           from word in cell.ValueWords
-           select char.IsDigit(word.Stem[0]) ? "0" : word.Stem,
-    ];
+    private static HashSet<string> StemsOf(string input) => [.. new RecordText(input).Cells.SelectMany(StemsOf)];
+
+    private static IEnumerable<string> StemsOf(RecordCell cell) =>
+        cell.ValueWords.Select(word => char.IsDigit(word.Stem[0]) ? "0" : word.Stem);
 }

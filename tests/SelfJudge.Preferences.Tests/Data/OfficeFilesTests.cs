@@ -1,3 +1,4 @@
+using System.IO.Compression;
 using ClosedXML.Excel;
 using DocumentFormat.OpenXml.Packaging;
 using DocumentFormat.OpenXml.Spreadsheet;
@@ -86,6 +87,18 @@ public sealed class OfficeFilesTests : IDisposable
     public void Columns_that_cannot_be_used_are_named(string? named, string message) =>
         Assert.Contains(message, Assert.ThrowsAny<Exception>(() => PreferenceFiles.ReadPairs(
             Write("text,label\nWhy?,So."), columns: named is null ? null : ColumnPaths.Parse(named))).Message);
+
+    [Fact]
+    public void A_workbook_may_link_to_a_part_that_it_lacks()
+    {
+        using var book = new XLWorkbook();
+        book.AddWorksheet().FirstCell().SetValue("prompt").CellBelow().SetValue("Why?");
+        book.SaveAs(_folder.In("a.xlsx"));
+        using (var archive = ZipFile.Open(_folder.In("a.xlsx"), ZipArchiveMode.Update))
+            archive.Entries.Single(entry => entry.Name.StartsWith("theme", StringComparison.Ordinal)).Delete();
+
+        Assert.Equal("Why?", Assert.Single(PreferenceFiles.ReadPrompts(_folder.In("a.xlsx")))[0].Content);
+    }
 
     private string Write(string text, string name = "a.csv")
     {

@@ -19,10 +19,8 @@ internal sealed class WorkbookCopy(WorkbookPlace place, IReadOnlyList<string> ad
 
     public void Write(string source, Stream target)
     {
-        var bytes = File.ReadAllBytes(source);
-        using var original = SpreadsheetDocument.Open(new MemoryStream(bytes), isEditable: false);
-        using var packed = new MemoryStream();
-        packed.Write(bytes);
+        using var packed = WorkbookFile.Load(source);
+        using var original = SpreadsheetDocument.Open(new MemoryStream(packed.ToArray()), isEditable: false);
         using (var copy = SpreadsheetDocument.Open(packed, isEditable: true))
         {
             var book = copy.WorkbookPart!;

@@ -1,4 +1,6 @@
 using System.IO.Compression;
+using System.Xml;
+using System.Xml.Linq;
 using DocumentFormat.OpenXml;
 using DocumentFormat.OpenXml.Packaging;
 using DocumentFormat.OpenXml.Spreadsheet;
@@ -18,7 +20,7 @@ internal static class WorkbookFile
         try
         {
             CheckLengths(file);
-            using var stream = File.OpenRead(file);
+            using var stream = Load(file);
             using var document = SpreadsheetDocument.Open(stream, isEditable: false);
             return read(document.WorkbookPart ?? throw new IOException("it has no sheet"));
         }
@@ -27,6 +29,22 @@ internal static class WorkbookFile
             throw new DataException($"{file}: not a workbook that can be read ({e.Message.TrimEnd('.')}): save it "
                 + "again as .xlsx, without a password");
         }
+    }
+
+    /// <summary>A file's bytes, without links to parts that it lacks. The library would refuse those.</summary>
+    public static MemoryStream Load(string file)
+    {
+        var packed = new MemoryStream();
+        packed.Write(File.ReadAllBytes(file));
+        using (var archive = new ZipArchive(packed, ZipArchiveMode.Update, leaveOpen: true))
+        {
+            var parts = archive.Entries.Select(entry => AddressOf(entry).AbsolutePath)
+                .ToHashSet(StringComparer.OrdinalIgnoreCase);
+            foreach (var links in archive.Entries.Where(entry => RowFiles.Ends(entry.Name, ".rels")))
+                RemoveDeadLinks(links, parts);
+        }
+        packed.Position = 0;
+        return packed;
     }
 
     /// <summary>The sheets that have cells, unlike those of charts. Hidden ones come last.</summary>
@@ -78,6 +96,21 @@ internal static class WorkbookFile
         where part is WorksheetPart
         orderby sheet.State?.InnerText is not (null or "visible")
         select ($"{sheet.Name}", (WorksheetPart)part);
+
+    private static Uri AddressOf(ZipArchiveEntry entry) => new($"zip://workbook/{entry.FullName}");
+
+    private static void RemoveDeadLinks(ZipArchiveEntry entry, HashSet<string> parts)
+    {
+        using var stream = entry.Open();
+        using var reader = XmlReader.Create(stream);
+        var links = XElement.Load(reader);
+        var folder = new Uri(AddressOf(entry), "..");
+        links.Elements().Where(link => link.Attribute("TargetMode")?.Value != "External"
+            && link.Attribute("Target")?.Value is [not '#', ..] target
+            && !parts.Contains(new Uri(folder, target).AbsolutePath)).Remove();
+        stream.SetLength(0);
+        links.Save(stream);
+    }
 
     // The library holds whatever it unpacks, so each text is measured first.
     private static void CheckLengths(string file)

@@ -33,6 +33,9 @@ public sealed partial class SelfRejectionSection;
 /// <summary>Some triplets, and the answers of the policies side by side.</summary>
 public sealed partial class AnswersSection;
 
+/// <summary>The answers that a person should check.</summary>
+public sealed partial class DoubtsSection;
+
 /// <summary>The stored prompts, each collapsed.</summary>
 public sealed partial class StoredPromptsSection;
 
