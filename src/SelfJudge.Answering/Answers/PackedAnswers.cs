@@ -1,7 +1,6 @@
 using System.Text.Json;
 using SelfJudge.Modeling.Files;
 using SelfJudge.Preferences.Data;
-using SelfJudge.Preferences.Data.Workbooks;
 
 namespace SelfJudge.Answering.Answers;
 

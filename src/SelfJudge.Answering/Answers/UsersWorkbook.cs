@@ -1,6 +1,5 @@
 using System.Text.Json;
 using SelfJudge.Preferences.Data;
-using SelfJudge.Preferences.Data.Workbooks;
 
 namespace SelfJudge.Answering.Answers;
 

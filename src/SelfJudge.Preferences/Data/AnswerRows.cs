@@ -1,5 +1,4 @@
 using System.Text.Json;
-using SelfJudge.Preferences.Data.Tasks;
 using SelfJudge.Preferences.Templates;
 
 namespace SelfJudge.Preferences.Data;

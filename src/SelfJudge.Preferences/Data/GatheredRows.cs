@@ -36,6 +36,14 @@ internal sealed class GatheredRows
         _rows.Add(row);
     }
 
+    /// <summary>The groups with the layouts to read them by. Labels that make no pair mark single answers.</summary>
+    public IEnumerable<(RowLayout Layout, IReadOnlyList<SourceRow> Rows)> GroupsFor(RowLayouts layouts)
+    {
+        var hasNoPair = layouts is { TakesPrompts: false, Rules.NormalizesRows: true } && Groups().All(group =>
+            JudgedAnswers.IsKtoWithoutPair(group.Layout, group.Rows.Select(row => row.Value!.Value)));
+        return hasNoPair ? Groups().Select(group => (JudgedAnswers.KtoAnswers, group.Rows)) : Groups();
+    }
+
     /// <summary>What belongs together, in the order in which the first of each was read.</summary>
     public IEnumerable<(RowLayout Layout, IReadOnlyList<SourceRow> Rows)> Groups() =>
         _places.Select(p => (p.Key.Layout, (IReadOnlyList<SourceRow>)[.. p.Value.Select(i => _rows[i])]));

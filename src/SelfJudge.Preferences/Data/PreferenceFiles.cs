@@ -1,6 +1,5 @@
 using System.Text;
 using System.Text.Json;
-using SelfJudge.Preferences.Data.Tasks;
 using SelfJudge.Preferences.Randomness;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Preferences.Settings;
@@ -240,7 +239,7 @@ public static class PreferenceFiles
                     yield return item;
             report.CheckSoFar(maxMalformed);
         }
-        foreach (var (layout, rows) in JudgedAnswers.WithoutPairs(gathered.Groups(), layouts))
+        foreach (var (layout, rows) in gathered.GroupsFor(layouts))
         {
             if (layouts.IsForAnswers && rows.Count > 1)
                 report.Note($"rows of {layout.Name} with the same prompt get one answer; --columns prompt=NAME gives each its own",

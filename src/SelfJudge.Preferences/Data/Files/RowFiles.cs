@@ -1,7 +1,6 @@
 using System.Buffers.Binary;
 using System.IO.Compression;
 using System.Text.Json;
-using SelfJudge.Preferences.Data.Workbooks;
 using SelfJudge.Preferences.Settings;
 
 namespace SelfJudge.Preferences.Data;

@@ -1,5 +1,4 @@
 using System.Text.Json;
-using SelfJudge.Preferences.Data.Workbooks;
 
 namespace SelfJudge.Preferences.Data;
 

@@ -26,16 +26,14 @@ internal static class JudgedAnswers
         return layout;
     }
 
-    /// <summary>Reads KTO's rows as good and bad single answers, if no prompt has both kinds.</summary>
-    public static IEnumerable<(RowLayout Layout, IReadOnlyList<SourceRow> Rows)> WithoutPairs(
-        IEnumerable<(RowLayout Layout, IReadOnlyList<SourceRow> Rows)> groups, RowLayouts layouts)
-    {
-        var hasNoPair = layouts is { TakesPrompts: false, Rules.NormalizesRows: true } && groups.All(group =>
-            group.Layout.Columns is ["prompt", "completion", "label"]
-            && group.Rows.Select(row => IsGood(row.Value!.Value, "label")).Distinct().ToList() is [not null]);
-        var answers = KnownLayouts.Answers.First(layout => layout.Columns is ["prompt", "completion"]);
-        return hasNoPair ? groups.Select(group => (Layouts[(answers, "label")], group.Rows)) : groups;
-    }
+    /// <summary>Reads KTO's rows as good and bad single answers.</summary>
+    public static RowLayout KtoAnswers =>
+        Layouts[(KnownLayouts.Answers.First(layout => layout.Columns is ["prompt", "completion"]), "label")];
+
+    /// <summary>Whether the rows of one prompt are KTO's, and are all good or all bad.</summary>
+    public static bool IsKtoWithoutPair(RowLayout layout, IEnumerable<JsonElement> rows) =>
+        layout.Columns is ["prompt", "completion", "label"]
+        && rows.Select(row => IsGood(row, "label")).Distinct().ToList() is [not null];
 
     /// <summary>Columns of a row that may say how good its answer is, in a way that is not understood.</summary>
     public static IEnumerable<string> Unread(JsonElement row) => Columns.Where(c => row.Value(c) is not null);

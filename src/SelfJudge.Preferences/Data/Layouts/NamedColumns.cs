@@ -7,6 +7,20 @@ namespace SelfJudge.Preferences.Data;
 /// <summary>A layout that a user describes by its columns.</summary>
 internal static class NamedColumns
 {
+    private static readonly string[] PromptNames = ["prompt", "question", "input", "text"];
+    private static readonly string[] AnswerNames = ["answer", "completion", "output", "response", "label"];
+
+    public static string[] UsualNames => [.. PromptNames, .. AnswerNames];
+
+    /// <summary>What a user would name in a plain table such as question and answer; null for other columns.</summary>
+    public static ColumnPaths? Usual(List<string> columns)
+    {
+        List<string> Among(string[] names) => [.. columns.Intersect(names, StringComparer.OrdinalIgnoreCase)];
+        return Among(PromptNames) is [var prompt] && Among(AnswerNames) is [var answer]
+            && Among(["instruction", "chosen", "rejected", "kto_tag"]) is []
+            ? new() { Prompt = prompt, Chosen = answer, System = columns.Find(PromptColumns.IsSystem) } : null;
+    }
+
     public static RowLayout Layout(ColumnPaths paths)
     {
         string[] named = [.. new[] { paths.Prompt, paths.Chosen, paths.Rejected, paths.System }.OfType<string>().Where(p => p != "")];

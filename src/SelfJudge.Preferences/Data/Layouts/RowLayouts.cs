@@ -1,6 +1,5 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using SelfJudge.Preferences.Data.Tasks;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Preferences.Settings;
 using SelfJudge.Preferences.Templates;
@@ -162,7 +161,7 @@ internal sealed record RowLayouts
     {
         if (_given is not null)
             return $"Rows must have {string.Join(", ", _given.Columns.Select(c => $"\"{c}\""))}";
-        if (!TakesPrompts && TaskRows.UsualColumns([.. columns]) is { } usual)
+        if (!TakesPrompts && NamedColumns.Usual([.. columns]) is { } usual)
             return $"For single answers, write --columns prompt={usual.Prompt},chosen={usual.Chosen}, or give the file "
                 + "to 'align' as it is";
         var known = $"The known layouts are {string.Join("; ", _pairs.Concat(_answers).Select(l => l.Name))}. ";

@@ -10,9 +10,6 @@ internal static class TaskRows
 {
     private const int RowsLookedAt = 200;
 
-    private static readonly string[] PromptNames = ["prompt", "question", "input", "text"];
-    private static readonly string[] AnswerNames = ["answer", "completion", "output", "response", "label"];
-
     /// <summary>Whether a path has single answers, and no preference pairs.</summary>
     public static bool HoldsExamples(string path, ColumnPaths? columns)
     {
@@ -48,15 +45,7 @@ internal static class TaskRows
 
     /// <summary>The columns of a plain table such as question and answer; null for any other file.</summary>
     public static ColumnPaths? UsualColumns(string path) =>
-        UsualColumns(FirstColumns(path, [.. PromptNames, .. AnswerNames]));
-
-    public static ColumnPaths? UsualColumns(List<string> columns)
-    {
-        List<string> Among(IEnumerable<string> names) => [.. columns.Intersect(names, TaskRecipe.Columns)];
-        return Among(PromptNames) is [var prompt] && Among(AnswerNames) is [var answer]
-            && Among(["instruction", "chosen", "rejected", "kto_tag"]) is []
-            ? new() { Prompt = prompt, Chosen = answer, System = columns.Find(PromptColumns.IsSystem) } : null;
-    }
+        NamedColumns.Usual(FirstColumns(path, NamedColumns.UsualNames));
 
     /// <summary>The rows of a file of examples. Those without an answer are prompts.</summary>
     public static IEnumerable<PromptRow> Examples(string path, TaskRecipe task, DataRecipe data, DataReport report) =>

@@ -1,7 +1,7 @@
 using DocumentFormat.OpenXml.Packaging;
 using DocumentFormat.OpenXml.Spreadsheet;
 
-namespace SelfJudge.Preferences.Data.Workbooks;
+namespace SelfJudge.Preferences.Data;
 
 /// <summary>The values of one sheet of a workbook.</summary>
 internal sealed class SheetValues

@@ -3,7 +3,7 @@ using DocumentFormat.OpenXml;
 using DocumentFormat.OpenXml.Packaging;
 using DocumentFormat.OpenXml.Spreadsheet;
 
-namespace SelfJudge.Preferences.Data.Workbooks;
+namespace SelfJudge.Preferences.Data;
 
 /// <summary>Copies a workbook, with new values in some cells of its table. Everything else stays as it is.</summary>
 /// <param name="added">The names of new columns, which follow the sheet's own.</param>

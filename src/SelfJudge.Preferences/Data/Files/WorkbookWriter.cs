@@ -4,7 +4,7 @@ using DocumentFormat.OpenXml;
 using DocumentFormat.OpenXml.Packaging;
 using DocumentFormat.OpenXml.Spreadsheet;
 
-namespace SelfJudge.Preferences.Data.Workbooks;
+namespace SelfJudge.Preferences.Data;
 
 /// <summary>Writes rows as a new .xlsx file. A text stays a text, so none can become a formula or a number.</summary>
 internal static partial class WorkbookWriter

@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
 
-namespace SelfJudge.Preferences.Data.Workbooks;
+namespace SelfJudge.Preferences.Data;
 
 /// <summary>Where a table stands in a user's workbook.</summary>
 /// <param name="Hash">Of the file as it was read.</param>

@@ -4,7 +4,7 @@ using DocumentFormat.OpenXml.Packaging;
 using DocumentFormat.OpenXml.Spreadsheet;
 using ExcelNumberFormat;
 
-namespace SelfJudge.Preferences.Data.Workbooks;
+namespace SelfJudge.Preferences.Data;
 
 /// <summary>A number that its sheet shows in another way, such as 0.15 as 15%.</summary>
 internal sealed record FormattedNumber(double Number, string Shown);

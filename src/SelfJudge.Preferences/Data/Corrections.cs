@@ -1,7 +1,7 @@
 using System.Text.Json;
 using SelfJudge.Preferences.Tasks;
 
-namespace SelfJudge.Preferences.Data.Tasks;
+namespace SelfJudge.Preferences.Data;
 
 /// <summary>Where the answer in a row comes from.</summary>
 internal enum Authorship

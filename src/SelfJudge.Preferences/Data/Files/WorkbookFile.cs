@@ -5,7 +5,7 @@ using DocumentFormat.OpenXml;
 using DocumentFormat.OpenXml.Packaging;
 using DocumentFormat.OpenXml.Spreadsheet;
 
-namespace SelfJudge.Preferences.Data.Workbooks;
+namespace SelfJudge.Preferences.Data;
 
 /// <summary>Opens .xlsx files, and finds their sheets, rows and cells.</summary>
 internal static class WorkbookFile

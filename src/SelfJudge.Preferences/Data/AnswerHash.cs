@@ -1,9 +1,8 @@
 using System.Globalization;
 using System.IO.Hashing;
 using System.Text;
-using SelfJudge.Preferences.Data;
 
-namespace SelfJudge.Preferences.Tasks;
+namespace SelfJudge.Preferences.Data;
 
 /// <summary>Recognizes a model's answer in a file that a spreadsheet has saved since.</summary>
 internal static class AnswerHash
