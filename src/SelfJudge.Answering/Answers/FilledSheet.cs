@@ -9,9 +9,11 @@ internal sealed class FilledSheet(RunFolder run)
     public IEnumerable<(BatchPrompt Prompt, PromptResult Result)> Results()
     {
         var job = Answerer.HashOf(File.ReadAllText(run.Recipe));
+        var rows = TaskLogs.ReadFilled(run).ToList();
+        if (rows.Count == 0)
+            yield break;
         var card = TaskLogs.CardOf(run, run.LoadRecipe())
             ?? throw new UserError($"{run.Examples} is gone: put it back, or submit the sheet to this run");
-        var rows = TaskLogs.ReadFilled(run).ToList();
         foreach (var (index, prompt) in BatchPrompt.OfRows(rows.Select(filled => filled.Row)).Index())
         {
             var result = rows[index].Answer is not { } sample ? PromptResult.Unanswered(job, index, prompt)
