@@ -15,13 +15,13 @@ public sealed record FaithfulnessRecipe
     public double Contradicted { get; init; } = 12;
 
     [Setting("The cost of a word that the examples use only for other records, or never.", AtLeast = 0, AtMost = 100)]
-    public double Unsupported { get; init; } = 2.5;
+    public double Unsupported { get; init; } = 3;
 
     [Setting("The cost of repeating a word more often than the examples do.", AtLeast = 0, AtMost = 100)]
     public double Repeated { get; init; } = 3;
 
-    [Setting("The cost of two known words that no example puts side by side.", AtLeast = 0, AtMost = 100)]
-    public double Phrasing { get; init; } = 1.5;
+    [Setting("The cost of two or three words that no example puts side by side.", AtLeast = 0, AtMost = 100)]
+    public double Phrasing { get; init; } = 2;
 
     internal double CostOf(Fault fault) => fault.Certainty * fault.Kind switch
     {

@@ -4,41 +4,78 @@ namespace SelfJudge.Preferences.Faithfulness;
 /// How the examples join their words. The cheapest ways to mention a cell are to copy the record, and to press every
 /// value into one phrase, as in "a price range of cheap".
 /// </summary>
-/// <param name="Before">For each stem, the stems that precede it, and how often.</param>
+/// <param name="Phrases">How often each run of two or three words and marks occurs.</param>
+/// <param name="OpenColumns">Columns with many values, such as names. All values of one count as the same word.</param>
 /// <param name="MostCopied">The highest share of an example that is copied from its record.</param>
-internal sealed record Phrasing(Dictionary<string, Dictionary<string, int>> Before, double MostCopied)
+internal sealed record Phrasing(Dictionary<string, int> Phrases, string[] OpenColumns, double MostCopied)
 {
-    private const int CopiedRun = 4;
+    private const int CopiedRun = 4, MostClosedValues = 8;
     private const double CopyAllowance = 0.1;
 
-    public static Phrasing Fit(IReadOnlyList<Description> examples) => new(
-        examples.SelectMany(Neighbours).GroupBy(pair => pair.Second.Stem)
-            .ToDictionary(word => word.Key, word => word.CountBy(pair => pair.First.Stem).ToDictionary()),
-        examples.Max(CopiedShare));
+    private Dictionary<string, double> SettledAfter => field ??= Settled(Beginning);
+
+    private Dictionary<string, double> SettledBefore => field ??= Settled(Ending);
+
+    public static Phrasing Fit(IReadOnlyList<Description> examples)
+    {
+        string[] open = [.. from cell in examples.SelectMany(example => example.Record.Cells)
+                            group cell.Value by cell.Column into column
+                            where column.Key != "" && column.Distinct().Count() > MostClosedValues
+                            select column.Key];
+        var phrases = examples.SelectMany(example => PhrasesOf(Tokens(example, open)));
+        return new(phrases.CountBy(phrase => phrase).ToDictionary(), open, examples.Max(CopiedShare));
+    }
 
     public IEnumerable<Fault> FaultsOf(Description text)
     {
         if (CopiedShare(text) > MostCopied + CopyAllowance)
             yield return new(FaultKind.Copied, "", 1);
-        var values = text.Record.Cells.SelectMany(cell => cell.ValueWords).Select(word => word.Stem).ToHashSet();
-        foreach (var (first, second) in Neighbours(text))
-            if (Before.ContainsKey(first.Stem) && Before.TryGetValue(second.Stem, out var seen)
-                && !seen.ContainsKey(first.Stem) && !text.Record.Text.Contains(text.Text[first.Start..second.End]))
-            {
-                // A rare value, such as a name, may be followed by anything.
-                var followers = Before.Values.Select(before => before.GetValueOrDefault(first.Stem));
-                var afterValue = values.Contains(first.Stem) ? ChanceOfNew([.. followers]) : 0;
-                var chanceOfNew = Math.Max(ChanceOfNew([.. seen.Values]), afterValue);
-                yield return new(FaultKind.Phrasing, $"{first.Text} {second.Text}", 1 - chanceOfNew);
-            }
+        // A text has to use its values as they are, also those that no example has.
+        var values = text.Record.Cells.ConvertAll(cell => Tokens(cell.Value));
+        var given = values.SelectMany(PhrasesOf).ToHashSet();
+        var unseen = values.SelectMany(value => value).Where(word => !SettledBefore.ContainsKey(word)).ToHashSet();
+        foreach (var phrase in PhrasesOf(Tokens(text, OpenColumns)))
+            if (!given.Contains(phrase) && !unseen.Overlaps(phrase.Split(' ')) && Oddness(phrase) is > 0 and var odd)
+                yield return new(FaultKind.Phrasing, phrase, odd);
     }
 
-    // Good and Turing: a new neighbour is about as likely as all that were seen only once.
-    private static double ChanceOfNew(int[] counts) => (counts.Count(count => count == 1) + 1.0) / (counts.Sum() + 1);
+    // Three words count half, and only where both of their pairs are known, so that no place is blamed twice.
+    private double Oddness(string phrase)
+    {
+        if (Phrases.ContainsKey(phrase))
+            return 0;
+        var (beginning, ending) = (Beginning(phrase), Ending(phrase));
+        var odd = (SettledAfter.GetValueOrDefault(beginning) + SettledBefore.GetValueOrDefault(ending)) / 2;
+        if (!beginning.Contains(' '))
+            return odd;
+        return Phrases.ContainsKey(beginning) && Phrases.ContainsKey(ending) ? odd / 2 : 0;
+    }
 
-    private static IEnumerable<(Word First, Word Second)> Neighbours(Description text) =>
-        text.Words.Zip(text.Words.Skip(1))
-            .Where(pair => text.Text.AsSpan(pair.First.End..pair.Second.Start).Trim(" -").IsEmpty);
+    // The chance that a neighbour is a known one. By Good and Turing, a new one is as likely as all seen only once.
+    private Dictionary<string, double> Settled(Func<string, string> contextOf) =>
+        Phrases.GroupBy(phrase => contextOf(phrase.Key), phrase => phrase.Value).ToDictionary(counts => counts.Key,
+            counts => 1 - (counts.Count(count => count == 1) + 1.0) / (counts.Sum() + 1));
+
+    private static string Beginning(string phrase) => phrase[..phrase.LastIndexOf(' ')];
+
+    private static string Ending(string phrase) => phrase[(phrase.IndexOf(' ') + 1)..];
+
+    private static IEnumerable<string> PhrasesOf(string[] tokens) => Runs(tokens, 2).Concat(Runs(tokens, 3));
+
+    private static string[] Tokens(string text) => Array.FindAll(Word.WithMarks(text), token => token != "-");
+
+    // A text begins like any later sentence of it.
+    private static string[] Tokens(Description text, string[] open)
+    {
+        var spaced = $". {string.Join(' ', Tokens(text.Text))} ";
+        var cells = text.Record.Cells.Where(cell => open.Contains(cell.Column));
+        foreach (var cell in cells.OrderByDescending(cell => cell.Value.Length))
+            {
+            var value = string.Join(' ', Tokens(cell.Value));
+            spaced = spaced.Replace($" {value} ", $" [{cell.Column.Replace(' ', '_')}] ");
+        }
+        return spaced.Split(' ', StringSplitOptions.RemoveEmptyEntries);
+    }
 
     // Runs within one value do not count, because a long name has to be copied.
     private static double CopiedShare(Description text)
@@ -48,9 +85,8 @@ internal sealed record Phrasing(Dictionary<string, Dictionary<string, int>> Befo
         return Runs(text.Text).Select(run => copied.Contains(run) ? 1.0 : 0).DefaultIfEmpty().Average();
     }
 
-    private static IEnumerable<string> Runs(string text)
-    {
-        var words = Word.WithMarks(text);
-        return words.Skip(CopiedRun - 1).Select((_, start) => string.Join(' ', words, start, CopiedRun));
-    }
+    private static IEnumerable<string> Runs(string text) => Runs(Word.WithMarks(text), CopiedRun);
+
+    private static IEnumerable<string> Runs(string[] tokens, int length) =>
+        tokens.Skip(length - 1).Select((_, start) => string.Join(' ', tokens, start, length));
 }
