@@ -41,4 +41,4 @@ jobs:
     steps:
       - uses: actions/checkout@v5
       - uses: ./.github/actions/dotnet
-      - run: .ci/run ${{ inputs.release && '--release' || 'tests formatting released-api' }}
+      - run: .ci/run ${{ inputs.release && '--release' || 'tests slow-library-tests formatting released-api' }}

@@ -24,6 +24,8 @@ internal static class GrainStates
         await Assert.ThrowsAsync<InconsistentStateException>(() =>
             storage.WriteStateAsync("run", Grain, new GrainState<TrainerState>(At(4))));
         await Assert.ThrowsAsync<InconsistentStateException>(() => storage.ClearStateAsync("run", Grain, theirs));
+        await Assert.ThrowsAsync<InconsistentStateException>(() =>
+            storage.ClearStateAsync("run", Grain, new GrainState<TrainerState>(At(4))));
         await storage.ReadStateAsync("run", Grain, theirs);
         Assert.Equal(2, theirs.State!.Epoch);
 

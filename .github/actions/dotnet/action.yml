@@ -10,7 +10,7 @@ runs:
     # On the clone's drive, so that the build links LibTorch into each output folder instead of copying it.
     - run: echo "NUGET_PACKAGES=$RUNNER_TEMP/nuget" >> "$GITHUB_ENV"
       shell: bash
-    - uses: actions/cache@v4
+    - uses: actions/cache@v5
       with:
         path: ${{ runner.temp }}/nuget
         key: nuget-${{ runner.os }}-${{ hashFiles('Directory.Packages.props', 'global.json') }}

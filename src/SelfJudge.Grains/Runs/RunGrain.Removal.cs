@@ -24,6 +24,7 @@ public sealed partial class RunGrain : IRunRemovalGrain
     {
         options.MakeRoom();
         await _recording.ConfigureAwait(WhateverHappens);
+        writer.ThrowIfRefused(GrainContext);
         if (_execution is { IsOver: false } || IsWaiting)
             return false;
         // Later calls wait for the next activation.

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging;
 using Orleans.Storage;
 
@@ -17,6 +18,8 @@ public sealed partial class StateWriter(bool waits, TimeProvider time, ILogger<S
 {
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
+    private readonly ConditionalWeakTable<IGrainContext, InconsistentStateException> _refused = [];
+
     internal bool OutlivesSilos => waits;
 
     /// <summary>Writes the state as it is when the write succeeds.</summary>
@@ -28,6 +31,7 @@ public sealed partial class StateWriter(bool waits, TimeProvider time, ILogger<S
     internal async Task WriteWhile<T>(Func<bool> isWanted, IPersistentState<T> state, IGrainContext writer)
         where T : IOwnedState
     {
+        ThrowIfRefused(writer);
         state.State.Owner = $"{writer.ActivationId}";
         var isSaid = false;
         for (InconsistentStateException? refusal = null; ;)
@@ -40,7 +44,8 @@ public sealed partial class StateWriter(bool waits, TimeProvider time, ILogger<S
                     return;
                 }
             }
-            catch (OrleansException e) when (waits && isWanted() && !writer.Deactivated.IsCompleted)
+            catch (OrleansException e) when (waits && (isWanted() || e is InconsistentStateException)
+                && !writer.Deactivated.IsCompleted)
             {
                 if (!isSaid)
                     LogUnwritten(writer.GrainId);
@@ -49,8 +54,18 @@ public sealed partial class StateWriter(bool waits, TimeProvider time, ILogger<S
                 await Task.Delay(Pause, time);
                 continue;
             }
+            // Reading has given it the winner's version, with which the store would take its next write.
+            _refused.TryAdd(writer, refusal);
+            writer.Deactivate(new(DeactivationReasonCode.ApplicationRequested, "another activation has the state"));
             throw refusal;
         }
+    }
+
+    /// <exception cref="InconsistentStateException">Another activation has taken this one's place.</exception>
+    internal void ThrowIfRefused(IGrainContext writer)
+    {
+        if (_refused.TryGetValue(writer, out var refusal))
+            throw new InconsistentStateException(refusal.Message);
     }
 
     // A frozen store may have written the state without confirming it, and then refuses the next write.

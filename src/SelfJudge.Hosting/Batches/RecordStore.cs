@@ -66,7 +66,7 @@ internal sealed class RecordStore(IServiceProvider services)
     /// <summary>Whether the store has dropped one of an owner's first records for room, as only Redis does.</summary>
     public async Task<bool> HasEvicted(string owner, int count)
     {
-        if (Storage is RedisTables redis)
+        if (Storage is RedisStates redis)
             foreach (var numbers in Enumerable.Range(0, count).Chunk(CountedAtOnce))
                 if (await redis.Count(Kind, numbers.Select(number => IdOf(owner, number))) < numbers.Length)
                     return true;

@@ -1,3 +1,4 @@
+using System.Net;
 using Microsoft.Extensions.Options;
 using Orleans.Configuration;
 using Orleans.Messaging;
@@ -9,18 +10,24 @@ namespace SelfJudge.Hosting.Clustering;
 internal sealed class MembershipGateways(IMembershipTable members, IOptions<GatewayOptions> options)
     : IGatewayListProvider
 {
+    private bool _isOpen;
+
     public TimeSpan MaxStaleness => options.Value.GatewayListRefreshPeriod;
 
     public bool IsUpdatable => true;
 
-    public Task InitializeGatewayListProvider() => members.InitializeMembershipTableAsync(tryInitTableVersion: false);
+    // A console may come before the first silo has made the table, so each look tries to open it.
+    public Task InitializeGatewayListProvider() => Task.CompletedTask;
 
     public async Task<IList<Uri>> GetGateways()
     {
         try
         {
-            return [.. (await members.ReadAllAsync()).Members.Select(member => member.Item1)
-                .Where(silo => silo is { Status: SiloStatus.Active, ProxyPort: > 0 }).Select(GatewayOf)];
+            if (!_isOpen)
+                await members.InitializeMembershipTableAsync(tryInitTableVersion: false);
+            _isOpen = true;
+            var table = await members.ReadAllAsync();
+            return [.. table.Members.SelectMany(row => GatewaysOf(row.Item1))];
         }
         catch (Exception e) when (MembershipWatch.IsMissingTable(e))
         {
@@ -32,6 +39,11 @@ internal sealed class MembershipGateways(IMembershipTable members, IOptions<Gate
         }
     }
 
-    private static Uri GatewayOf(MembershipEntry silo) =>
-        SiloAddress.New(silo.SiloAddress.Endpoint.Address, silo.ProxyPort, silo.SiloAddress.Generation).ToGatewayUri();
+    // Clients know a gateway as gwy.tcp://ADDRESS:PORT/GENERATION. The port 0 means that the silo has none.
+    private static Uri[] GatewaysOf(MembershipEntry member) => member switch
+    {
+        { Status: SiloStatus.Active, ProxyPort: > 0 and var port, SiloAddress: var silo } =>
+            [new($"gwy.tcp://{new IPEndPoint(silo.Endpoint.Address, port)}/{silo.Generation}")],
+        _ => [],
+    };
 }

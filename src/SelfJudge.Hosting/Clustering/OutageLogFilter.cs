@@ -10,7 +10,8 @@ namespace SelfJudge.Hosting.Clustering;
 internal sealed class OutageLogFilter(ILoggerProvider log, Func<StoreWatch?> watch) : ILoggerProvider
 {
     // Orleans logs the failures of a storage under that storage's name.
-    private static readonly string[] Categories = ["Orleans", "Polly", $"{typeof(RedisTables)}", $"{typeof(PostgresTables)}"];
+    private static readonly string[] Categories =
+        ["Orleans", "Polly", $"{typeof(RedisStates)}", $"{typeof(PostgresTables)}"];
 
     public ILogger CreateLogger(string categoryName) =>
         Categories.Any(start => categoryName.StartsWith(start, StringComparison.Ordinal))

@@ -64,6 +64,7 @@ internal static class PostgresSchema
     {
         await using var making = source.CreateCommand(MakeMissing);
         await making.ExecuteNonQueryAsync(cancellation);
+        await MembershipQueries.Install(source, cancellation);
     }
 
     /// <summary>Whether a failure says that the tables do not exist.</summary>

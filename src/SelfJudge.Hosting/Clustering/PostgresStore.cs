@@ -8,6 +8,7 @@ using Orleans.GrainDirectory;
 using Orleans.Messaging;
 using Orleans.Providers;
 using Orleans.Runtime.Hosting;
+using Orleans.Runtime.MembershipService;
 using Orleans.Serialization;
 using Orleans.Storage;
 
@@ -90,7 +91,7 @@ public sealed record PostgresStore(DnsEndPoint Server) : ClusterStore(Server)
     public override void Configure(ISiloBuilder silo)
     {
         var source = Open();
-        AddMembership(silo.Services, source);
+        silo.UseAdoNetClustering(options => UseSource(options, source, makesTables: true));
         // Orleans' own provider for the directory leaves entries there of a silo that ends in order; that for states has exceptions that
         // silos cannot tell each other.
         silo.Services.AddSingleton(s => new PostgresTables(source, s.GetRequiredService<IOptions<ClusterOptions>>().Value.ClusterId,
@@ -105,7 +106,8 @@ public sealed record PostgresStore(DnsEndPoint Server) : ClusterStore(Server)
 
     public override void Configure(IClientBuilder client)
     {
-        AddMembership(client.Services, Open());
+        client.Configure<AdoNetClusteringSiloOptions>(options => UseSource(options, Open(), makesTables: false));
+        client.Services.AddTransient<IMembershipTable, AdoNetClusteringTable>();
         client.Services.AddSingleton<IGatewayListProvider, MembershipGateways>();
     }
 
@@ -144,8 +146,11 @@ public sealed record PostgresStore(DnsEndPoint Server) : ClusterStore(Server)
         return source.Build();
     }
 
-    private static void AddMembership(IServiceCollection services, NpgsqlDataSource source) =>
-        services.AddSingleton<IMembershipTable>(s => ActivatorUtilities.CreateInstance<PostgresMembership>(s, source));
+    private static void UseSource(AdoNetClusteringSiloOptions options, NpgsqlDataSource source, bool makesTables)
+    {
+        options.Invariant = "Npgsql";
+        options.DataSource = new MembershipSource(source, makesTables);
+    }
 
     private static async Task<object?> Execute(NpgsqlDataSource source, string sql, CancellationToken cancellation)
     {

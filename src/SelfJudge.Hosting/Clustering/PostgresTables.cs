@@ -46,9 +46,18 @@ internal sealed class PostgresTables(NpgsqlDataSource source, string cluster, IG
         Ask("""SELECT Silo, Activation, Membership FROM selfjudge.Activations WHERE (Cluster, Grain) = ($1, $2)""",
             row => Address(grainId, row), $"{grainId}");
 
-    public Task UnregisterSilos(List<SiloAddress> siloAddresses) =>
-        Ask("DELETE FROM selfjudge.Activations WHERE Cluster = $1 AND Silo = ANY ($2)", None,
-            [siloAddresses.Select(s => s.ToParsableString()).ToArray()]); // one value
+    public async Task UnregisterSilos(List<SiloAddress> siloAddresses)
+    {
+        try
+        {
+            object silos = siloAddresses.Select(silo => silo.ToParsableString()).ToArray();
+            await Ask("DELETE FROM selfjudge.Activations WHERE Cluster = $1 AND Silo = ANY ($2)", None, silos);
+        }
+        catch (StoreException)
+        {
+            // The entries only take room. After an exception, Orleans would not tell of any later death.
+        }
+    }
 
     public async Task ReadStateAsync<T>(string stateName, GrainId grainId, IGrainState<T> grainState)
     {
@@ -74,6 +83,9 @@ internal sealed class PostgresTables(NpgsqlDataSource source, string cluster, IG
         if (grainState.ETag is { } known)
             _ = await Ask($"DELETE FROM selfjudge.States WHERE {IsTheState} AND Version = $4 RETURNING Version", Version,
                 $"{grainId}", stateName, Guid.Parse(known)) ?? throw WrittenSince(grainId);
+        else if (await Ask($"SELECT Version FROM selfjudge.States WHERE {IsTheState}", Version, $"{grainId}", stateName)
+            is not null)
+            throw WrittenSince(grainId);
         grainState.State = Activator.CreateInstance<T>();
         grainState.ETag = null;
         grainState.RecordExists = false;

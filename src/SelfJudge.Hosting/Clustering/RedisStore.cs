@@ -5,10 +5,9 @@ using System.Security.Authentication;
 using System.Text;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
-using Microsoft.Extensions.Options;
-using Orleans.Configuration;
 using Orleans.GrainDirectory;
 using Orleans.Messaging;
+using Orleans.Persistence;
 using Orleans.Providers;
 using Orleans.Runtime.Hosting;
 using Orleans.Serialization;
@@ -75,6 +74,9 @@ public sealed record RedisStore(DnsEndPoint Server) : ClusterStore(Server)
         try
         {
             await using var redis = await ConnectOnce().WaitAsync(cancellation);
+            if (redis.GetServers().Any(server => server.ServerType == ServerType.Cluster))
+                throw new IOException($"the Redis at {Address} runs in cluster mode, but a batch's keys must be on one "
+                    + "node: use a Redis with cluster-enabled no");
             await redis.GetDatabase().ScriptEvaluateAsync("redis.call('SET', KEYS[1], 1, 'XX')", [ProbeKey]);
             return await Risks(redis.GetDatabase());
         }
@@ -119,14 +121,22 @@ public sealed record RedisStore(DnsEndPoint Server) : ClusterStore(Server)
     public override void Configure(ISiloBuilder silo)
     {
         silo.UseRedisClustering(o => o.ConfigurationOptions = Connection);
-        // States are stored by the ids of members and not by the names of types, which may change.
-        silo.Services.AddSingleton(s => new RedisTables(Connection, s.GetRequiredService<IOptions<ClusterOptions>>().Value,
-            new OrleansGrainStorageSerializer(s.GetRequiredService<Serializer>()), s.GetService<StoreWatch>()));
-        // Orleans' own directory is spread over the silos: with one of them, entries of grains on the others would go.
-        silo.AddGrainDirectory(GrainDirectoryAttribute.DEFAULT_GRAIN_DIRECTORY, Tables);
-        silo.Services.AddGrainStorage(ProviderConstants.DEFAULT_STORAGE_PROVIDER_NAME, Tables);
+        silo.Services.AddSingleton(s => new RedisConnection(Connection, s.GetService<StoreWatch>()));
+        // Orleans' default directory is spread over the silos. With one, entries of grains on the others would go.
+        silo.AddGrainDirectory(GrainDirectoryAttribute.DEFAULT_GRAIN_DIRECTORY,
+            (s, _) => ActivatorUtilities.CreateInstance<RedisDirectory>(s));
+        silo.Services.AddRedisGrainStorage(Name, options => options.Configure<Serializer, RedisConnection>(Share));
+        silo.Services.AddGrainStorage(ProviderConstants.DEFAULT_STORAGE_PROVIDER_NAME,
+            (s, _) => ActivatorUtilities.CreateInstance<RedisStates>(s));
 
-        static RedisTables Tables(IServiceProvider services, string name) => services.GetRequiredService<RedisTables>();
+        void Share(RedisStorageOptions storage, Serializer serializer, RedisConnection connection)
+        {
+            storage.ConfigurationOptions = Connection;
+            storage.CreateMultiplexer = _ => Task.FromResult((connection.Multiplexer, IsShared: true));
+            storage.DeleteStateOnClear = true;
+            // States are stored by the ids of members and not by the names of types, which may change.
+            storage.GrainStorageSerializer = new OrleansGrainStorageSerializer(serializer);
+        }
     }
 
     public override void Configure(IClientBuilder client)
@@ -143,7 +153,7 @@ public sealed record RedisStore(DnsEndPoint Server) : ClusterStore(Server)
     };
 
     // Before Redis 7, the code of an error inside a script is not its first word.
-    private static StoreTrouble TroubleOf(string error) => error.Split(' ', '-').Select(word => word switch
+    internal static StoreTrouble TroubleOf(string error) => error.Split(' ', '-').Select(word => word switch
     {
         "OOM" => StoreTrouble.Full,
         "READONLY" => StoreTrouble.ReadOnly,

@@ -16,31 +16,19 @@ public static class SqliteStorage
     private const string KeyValues =
         "@GrainIdHash, @GrainTypeHash, @GrainIdN0, @GrainIdN1, @GrainTypeString, coalesce(@GrainIdExtensionString, ''), @ServiceId";
 
-    // A write or a clear that finds another version than it expects changes nothing and returns the version it was
-    // given, by which the provider knows that the states differ.
+    // The provider takes an unchanged version for a conflict. Versions count from 1, and a new state has none.
+    private const string Outcome =
+        "SELECT nullif(coalesce(@GrainStateVersion, 0) + changes(), 0) AS NewGrainStateVersion;";
+
+    private const string IsTheState = $"({Key}) = ({KeyValues})";
+
     private static readonly Dictionary<string, string> Queries = new()
     {
-        ["ReadFromStorageKey"] = $"SELECT PayloadBinary, Version FROM OrleansStorage WHERE ({Key}) = ({KeyValues});",
-        ["WriteToStorageKey"] = $"""
-            INSERT INTO OrleansStorage ({Key}, PayloadBinary, ModifiedOn, Version)
-            SELECT {KeyValues}, @PayloadBinary, datetime('now'), 1
-            WHERE @GrainStateVersion IS NULL OR EXISTS (SELECT 1 FROM OrleansStorage WHERE ({Key}) = ({KeyValues}))
-            ON CONFLICT ({Key}) DO UPDATE SET PayloadBinary = excluded.PayloadBinary, ModifiedOn = excluded.ModifiedOn, Version = Version + 1
-            WHERE Version = @GrainStateVersion
-            RETURNING Version AS NewGrainStateVersion;
-            SELECT @GrainStateVersion AS NewGrainStateVersion WHERE changes() = 0;
-            """,
-        ["ClearStorageKey"] = $"""
-            UPDATE OrleansStorage SET PayloadBinary = NULL, ModifiedOn = datetime('now'), Version = Version + 1
-            WHERE ({Key}) = ({KeyValues}) AND Version = @GrainStateVersion
-            RETURNING Version AS NewGrainStateVersion;
-            SELECT @GrainStateVersion AS NewGrainStateVersion WHERE changes() = 0;
-            """,
-        ["DeleteStorageKey"] = $"""
-            DELETE FROM OrleansStorage WHERE ({Key}) = ({KeyValues}) AND Version = @GrainStateVersion
-            RETURNING Version + 1 AS NewGrainStateVersion;
-            SELECT @GrainStateVersion AS NewGrainStateVersion WHERE changes() = 0;
-            """,
+        ["ReadFromStorageKey"] = $"SELECT PayloadBinary, Version FROM OrleansStorage WHERE {IsTheState};",
+        ["WriteToStorageKey"] = Replace("@PayloadBinary"),
+        ["ClearStorageKey"] = Replace("NULL"),
+        ["DeleteStorageKey"] =
+            $"DELETE FROM OrleansStorage WHERE {IsTheState} AND Version = @GrainStateVersion; {Outcome}",
     };
 
     /// <summary>Creates the file where it is missing, and returns its connection string.</summary>
@@ -85,6 +73,13 @@ public static class SqliteStorage
         }
         return connectionString;
     }
+
+    private static string Replace(string payload) => $"""
+        REPLACE INTO OrleansStorage ({Key}, Version, ModifiedOn, PayloadBinary)
+        SELECT {KeyValues}, coalesce(@GrainStateVersion, 0) + 1, current_timestamp, {payload}
+        WHERE (SELECT Version FROM OrleansStorage WHERE {IsTheState}) IS @GrainStateVersion;
+        {Outcome}
+        """;
 
     private static void Execute(SqliteConnection connection, string sql, params (string Name, string Value)[] parameters)
     {

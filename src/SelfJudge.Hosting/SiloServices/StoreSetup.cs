@@ -53,8 +53,7 @@ internal sealed partial class StoreSetup(ServerOptions options, TimeProvider tim
     {
         GoesOnByItself = true,
         Store = store?.Product ?? SqliteFile.Name,
-        // A full Redis still takes the little that a run writes.
-        IsStoreAway = () => watch.Trouble is { } trouble && !(store is RedisStore && trouble == StoreTrouble.Full),
+        IsStoreAway = () => watch.Trouble is not null,
         StoreWait = () => watch.Awaited,
         MakeRoom = () => file?.MakeRoom(watch),
     };

@@ -45,6 +45,11 @@ public sealed class StoreAccessTests : IDisposable
             "GRANT SELECT ON selfjudge.clusters, selfjudge.silos TO reader");
         await Refused("lacks a right: INSERT on selfjudge.Clusters", ["PGUSER=reader"], direct);
 
+        // Version 0.4.0 had no such table.
+        await postgres.Send("DROP TABLE selfjudge.orleansquery");
+        await using (var refused = Start(["PGUSER=writer"], direct))
+            await postgres.Send((await refused.End()).Errors.Split("again:")[1]);
+
         await MakeCertificates();
         var port = FreePort.Next();
         await using var pooler = await StartPooler(postgres, port);
@@ -74,6 +79,18 @@ public sealed class StoreAccessTests : IDisposable
         Assert.Equal("answers", (string?)(await silo.Health())["store"]);
         Assert.Matches(@"(?s)\d\d:\d\d warn: .*appendonly yes.*maxmemory-policy noeviction", silo.Process.Output);
         Assert.DoesNotContain(Password, silo.Process.Output);
+    }
+
+    [Fact(Explicit = true), Trait("Tier", "Release")]
+    public async Task A_Redis_in_cluster_mode_is_refused()
+    {
+        Redis.SkipWithout();
+        var port = FreePort.Next();
+        await using var redis = ConsoleProcess.Start(Redis.Program, _folder.Path,
+            $"--bind 127.0.0.1 --port {port} --cluster-enabled yes --cluster-port {FreePort.Next()}".Split(' '));
+        await redis.Until(() => redis.Output.Contains("Ready to accept", StringComparison.Ordinal), "Redis serves");
+        await ConsoleProcess.Run("redis-cli", "/", "-p", $"{port}", "cluster", "addslotsrange", "0", "16383");
+        await Refused("cluster-enabled no", [], ["silo", "--clustering", "redis", "--redis", $"127.0.0.1:{port}"]);
     }
 
     private async Task MakeCertificates()

@@ -1,0 +1,158 @@
+using System.Net;
+using Microsoft.Extensions.DependencyInjection;
+using Orleans.GrainDirectory;
+using Orleans.Messaging;
+using Orleans.Storage;
+using SelfJudge.Grains.Training;
+using SelfJudge.Hosting.Clustering;
+using StackExchange.Redis;
+
+namespace SelfJudge.Hosting.Tests.Stores;
+
+/// <summary>One contract for each interface, which our providers and those of Orleans must both meet.</summary>
+public sealed class ProviderContractTests : IAsyncDisposable
+{
+    private const string Ours = GrainDirectoryAttribute.DEFAULT_GRAIN_DIRECTORY, OfOrleans = "Orleans";
+    private static readonly GrainId Grain = GrainId.Create("run", "7");
+
+    private readonly StoreOfSilo _store = new();
+
+    public ValueTask DisposeAsync() => _store.DisposeAsync();
+
+    // Redis and SQLite have Orleans' own storage.
+    [Theory(Explicit = true), InlineData("redis"), InlineData("postgres"), InlineData("sqlite")]
+    public async Task A_storage_refuses_the_later_of_two_writers_and_keeps_clusters_apart(string kind)
+    {
+        await _store.Start(kind);
+        await GrainStates.AssertKept(StoreOfSilo.StorageOf(await _store.Silo()));
+        var theirs = new GrainState<TrainerState>();
+        await StoreOfSilo.StorageOf(await _store.Silo("theirs")).ReadStateAsync("run", Grain, theirs);
+        Assert.False(theirs.RecordExists);
+    }
+
+    [Theory(Explicit = true), InlineData("redis", Ours), InlineData("redis", OfOrleans), InlineData("postgres", Ours)]
+    public async Task A_directory_keeps_a_grain_in_one_place(string kind, string provider)
+    {
+        await _store.Start(kind);
+        var directory = await Directory(StoreOfSilo.Cluster, provider);
+        GrainAddress first = At(1), second = At(2), third = At(3);
+        Assert.Null(await directory.Lookup(Grain));
+        Assert.Equal(first, await directory.Register(first));
+        Assert.Equal(first, await directory.Register(second));
+        Assert.Equal(first, await directory.Register(third, second));
+        Assert.Equal(third, await directory.Register(third, first));
+        Assert.Equal(30, (await directory.Register(second))!.MembershipVersion.Value);
+        Assert.Equal(30, (await directory.Lookup(Grain))!.MembershipVersion.Value);
+        await directory.Unregister(first);
+        Assert.Equal(third, await directory.Lookup(Grain));
+        await directory.Unregister(third);
+        Assert.Null(await directory.Lookup(Grain));
+    }
+
+    [Theory(Explicit = true), InlineData("redis"), InlineData("postgres")]
+    public async Task Our_directories_drop_a_dead_silos_grains_and_outlast_a_failure_to(string kind)
+    {
+        await _store.Start(kind);
+        var (directory, others) = (await Directory(StoreOfSilo.Cluster, Ours), await Directory("theirs", Ours));
+        var address = (await directory.Register(At(1)))!;
+        Assert.Null(await others.Lookup(Grain));
+        await others.UnregisterSilos([address.SiloAddress!]);
+        await directory.UnregisterSilos([At(2).SiloAddress!]);
+
+        await Change("-scan", "activations RENAME TO gone");
+        await directory.UnregisterSilos([address.SiloAddress!]);
+        await Change("+scan", "gone RENAME TO activations");
+        Assert.Equal(address, await directory.Lookup(Grain));
+
+        await directory.UnregisterSilos([At(2).SiloAddress!, address.SiloAddress!]);
+        Assert.Null(await directory.Lookup(Grain));
+
+        Task Change(string right, string table) => _store.Redis?.Send("acl", "setuser", "default", right)
+            ?? _store.Postgres!.Send($"ALTER TABLE selfjudge.{table}");
+    }
+
+    [Fact(Explicit = true)]
+    public async Task A_full_Redis_still_activates_grains_and_deletes_states()
+    {
+        await _store.Start("redis");
+        var silo = await _store.Silo(more: AddOrleansDirectory);
+        var storage = StoreOfSilo.StorageOf(silo);
+        var state = new GrainState<TrainerState>(new());
+        await storage.WriteStateAsync("run", Grain, state);
+        await _store.Redis!.Send("config", "set", "maxmemory", "1");
+
+        var address = At(1);
+        await silo.GetRequiredKeyedService<IGrainDirectory>(Ours).Register(address);
+        Assert.Equal(address, await silo.GetRequiredKeyedService<IGrainDirectory>(OfOrleans).Lookup(Grain));
+        Assert.True((await Assert.ThrowsAsync<StoreException>(() => storage.WriteStateAsync("run", Grain, state)))
+            .IsFull);
+        await storage.ClearStateAsync("run", Grain, state);
+        Assert.Empty(await _store.Redis.Send("keys", "ours/state/*"));
+    }
+
+    [Theory(Explicit = true), InlineData("redis"), InlineData("postgres")]
+    public async Task Our_gateway_list_waits_for_the_first_silo_and_then_is_that_of_Orleans(string kind)
+    {
+        await _store.Start(kind);
+        var ours = await Gateways(_store.Store!.Configure);
+        Assert.Empty(await ours.GetGateways());
+
+        await _store.Silo();
+        var reference = await Gateways(client => _ = _store.Store is PostgresStore postgres
+            ? client.UseAdoNetClustering(o =>
+                (o.Invariant, o.DataSource) = ("Npgsql", new MembershipSource(postgres.Open(), makesTables: false)))
+            : client.UseRedisClustering(_store.Redis!.Address));
+        Assert.Equal(Assert.Single(await reference.GetGateways()), Assert.Single(await ours.GetGateways()));
+    }
+
+    // In Redis all is Orleans'. In PostgreSQL the queries are ours.
+    [Theory(Explicit = true), InlineData("redis"), InlineData("postgres")]
+    public async Task A_membership_takes_only_its_next_version_and_keeps_a_silo_that_was_just_voted_dead(string kind)
+    {
+        await _store.Start(kind);
+        // Several at once, as silos start.
+        await Task.WhenAll(Enumerable.Range(0, 4).Select(_ => _store.Store!.Prepare(CancellationToken.None)));
+        var table = _store.Client(_store.Store!.Configure).GetRequiredService<IMembershipTable>();
+        await table.InitializeMembershipTableAsync(tryInitTableVersion: true);
+        var then = DateTime.UnixEpoch;
+        var silo = new MembershipEntry { SiloAddress = At(1).SiloAddress!, SiloName = "one", HostName = "here" };
+        silo.StartTime = silo.IAmAliveTime = then;
+        var first = (await table.ReadAllAsync()).Version.Next();
+        Assert.True(await table.InsertRowAsync(silo, first));
+        var read = await table.ReadAllAsync();
+        var tag = read.Members[0].Item2;
+        Assert.False(await table.InsertRowAsync(silo, read.Version.Next()));
+
+        silo.Status = SiloStatus.Dead;
+        silo.SuspectTimes = [new(At(2).SiloAddress!, then), new(At(3).SiloAddress!, then.AddDays(2))];
+        Assert.False(await table.UpdateRowAsync(silo, tag, first));
+        Assert.True(await table.UpdateRowAsync(silo, tag, read.Version.Next()));
+        await table.CleanupDefunctSiloEntriesAsync(then.AddDays(1));
+        var kept = Assert.Single((await table.ReadRowAsync(silo.SiloAddress)).Members).Item1;
+        Assert.Equal(silo.ToFullString(), kept.ToFullString());
+        await table.CleanupDefunctSiloEntriesAsync(then.AddDays(3));
+        Assert.Empty((await table.ReadAllAsync()).Members);
+    }
+
+    private static GrainAddress At(int port) => new()
+    {
+        GrainId = Grain,
+        SiloAddress = SiloAddress.New(IPAddress.Loopback, port, 1),
+        ActivationId = ActivationId.NewId(),
+        MembershipVersion = new MembershipVersion(10 * port),
+    };
+
+    private void AddOrleansDirectory(ISiloBuilder silo) => silo.AddRedisGrainDirectory(OfOrleans,
+        options => options.ConfigurationOptions = ConfigurationOptions.Parse(_store.Redis!.Address));
+
+    private async Task<IGrainDirectory> Directory(string cluster, string provider) =>
+        (await _store.Silo(cluster, provider == OfOrleans ? AddOrleansDirectory : null))
+            .GetRequiredKeyedService<IGrainDirectory>(provider);
+
+    private async Task<IGatewayListProvider> Gateways(Action<IClientBuilder> configure)
+    {
+        var list = _store.Client(configure).GetRequiredService<IGatewayListProvider>();
+        await list.InitializeGatewayListProvider();
+        return list;
+    }
+}
