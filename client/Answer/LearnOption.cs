@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.CommandLine.Parsing;
 using SelfJudge.Answering;
 using SelfJudge.CommandLine;
+using SelfJudge.Hosting;
 using SelfJudge.Preferences.Methods;
 
 namespace SelfJudge.Client.Answer;
@@ -26,12 +27,39 @@ internal sealed class LearnOption
         Options.SettingOf<StageRecipe>(nameof(StageRecipe.Kl)),
         "With --learn, the distance from the first run's reference, in nats per answer. The default is the run's.");
 
-    public void AddTo(Command command) => Array.ForEach<Option>([_learn, _kl], command.Add);
+    private readonly Option<double?> _rate = Options.OptionalNumber<double>("--learning-rate",
+        Options.SettingOf<StageRecipe>(nameof(StageRecipe.LearningRate)),
+        "With --learn, the learning rate of this one batch. The default is the run's.");
 
-    public double? Kl(ParseResult parse) => parse.GetValue(_kl);
+    private readonly Option<string?> _serveAs = new("--serve-as")
+    {
+        Description = "With --learn, the cluster serves the new model under this name, unless the run is rejected.",
+    };
 
-    public bool IsGiven(ParseResult parse) => parse.GetValue(_learn) is not null
-        || (Kl(parse) is null ? false : throw new UserError("--kl goes with --learn NEW-RUN"));
+    private readonly Option<bool> _noYardstick = new("--no-yardstick")
+    {
+        Description = "With --learn, do not measure the run against the one before. Then only drift rejects it.",
+    };
+
+    private Option[] Dependent => [_kl, _rate, _serveAs, _noYardstick];
+
+    public void AddTo(Command command) => Array.ForEach([_learn, .. Dependent], command.Add);
+
+    public LearnOptions Complete(ParseResult parse, LearnOptions options) => options with
+    {
+        Kl = parse.GetValue(_kl),
+        LearningRate = parse.GetValue(_rate),
+        ServeAs = parse.GetValue(_serveAs),
+        Yardstick = !parse.GetValue(_noYardstick),
+    };
+
+    public bool IsGiven(ParseResult parse)
+    {
+        if (parse.GetValue(_learn) is not null)
+            return true;
+        var given = Array.Find(Dependent, option => parse.GetResult(option) is { Implicit: false });
+        return given is null ? false : throw new UserError($"{given.Name} goes with --learn NEW-RUN");
+    }
 
     /// <summary>The new run's folder.</summary>
     /// <exception cref="UserError">An option does not fit.</exception>

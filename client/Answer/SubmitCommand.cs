@@ -146,22 +146,23 @@ internal sealed class SubmitCommand
             : throw new UserError($"--out {output}: with --learn, name a file that is not there yet");
         var form = AnswerFile.FormOf(file, parse.GetValue(_short));
         await using var client = new SelfJudgeClient(cluster, device, parse.GetValue(CommandLineProgram.Verbose));
-        var run = await client.StartBatch(parse.GetValue(_model) ?? NamedModel.NewestRun(), new LearnOptions
+        var options = _learn.Complete(parse, new LearnOptions
         {
             Prompts = parse.GetValue(_prompts)!,
             Output = _learn.Resolve(parse),
             Columns = parse.GetValue(_columns),
             Samples = Given(_samples),
-            Kl = _learn.Kl(parse),
             Sampling = _sampling.Overrides(parse),
             Seed = Given(_sampling.Seed),
-        }, cancellation);
+        });
+        var run = await client.StartBatch(parse.GetValue(_model) ?? NamedModel.NewestRun(), options, cancellation);
         var folder = run.Folder;
         var batch = new LearningBatch(folder, run.Recipe);
         var code = await RunExecutor.Attend(run, detach, pages: null, cancellation);
         if (file is not null && code == RunExecutor.Succeeded)
             return await new LearnedResults(batch).Fetch(file, form, SeparatorOption.Of(parse), false, cancellation);
-        Notes.Say($"its answers: {PastedCommand.Of("results", folder.Name, "--wait", "--out", file ?? "answers.csv")}");
+        file ??= $"{folder.Name}-answers.csv";
+        Notes.Say($"its answers: {PastedCommand.Of("results", folder.Name, "--wait", "--out", file)}");
         return code;
 
         T? Given<T>(Option<T> option)

@@ -12,7 +12,7 @@ internal static class ClusterCommand
     public static Command Create() => new("cluster", "Start a cluster, look at it, and stop it.")
     {
         ClusterUpCommand.Create(), LocalClusterCommands.Add(), LocalClusterCommands.Remove(), Status(), ClusterTop.Create(),
-        LocalClusterCommands.Logs(), LocalClusterCommands.Down(),
+        ClusterServeCommand.Create(), LocalClusterCommands.Logs(), LocalClusterCommands.Down(),
     };
 
     private static Command Status()

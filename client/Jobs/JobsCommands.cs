@@ -7,7 +7,6 @@ using SelfJudge.Client.Outputs;
 using SelfJudge.Client.SharedOptions;
 using SelfJudge.Hosting;
 using SelfJudge.Hosting.Sessions;
-using SelfJudge.Runs.Folders;
 
 namespace SelfJudge.Client.Jobs;
 
@@ -26,11 +25,16 @@ internal static class JobsCommands
             var rows = called is null ? [] : await RowsOf(called);
             foreach (var run in await RunList.OfThisMachine(except: rows.Select(row => row.Id)))
                 rows.Add(new JobRow(run.Id, JobKind.Run, run.Row.Run, run.Row.State,
-                    run.Row.Steps > 0 ? $"{run.Row.Stage} {run.Row.Step}/{run.Row.Steps}" : "", Began: BeganIn(run.Row.Folder)));
+                    run.Row.Steps > 0 ? $"{run.Row.Stage} {run.Row.Step}/{run.Row.Steps}"
+                        : "", Folder: run.Row.Folder));
+            rows = [.. rows.Select(WithFolder).OrderBy(row => row.Kind == JobKind.Served).ThenBy(row => !row.IsActive)
+                .ThenByDescending(row => row.Began)];
             if (parse.GetValue(json))
                 JsonOption.Print(rows);
             else if (rows.Count > 0)
                 Tables.Print(["job", "kind", "name", "state", "progress", "began"], rows.Select(CellsOf), yielding: 2);
+            foreach (var row in rows.Where(row => row.Waiting is not null && !parse.GetValue(json)))
+                Console.Out.WriteWrapped($"{row.Name} is {row.Waiting}");
             if (called is null && File.Exists(LocalCluster.Storage))
                 Notes.Say(string.Join("\n  ", LocalCluster.Kept.Batches.Prepend(
                     "the local cluster is down; it keeps its batches, and 'cluster up' continues them")));
@@ -94,8 +98,10 @@ internal static class JobsCommands
 
     private static string[] CellsOf(JobRow row) =>
     [
-        row.Kind == JobKind.Batch ? row.Id : row.Name, $"{row.Kind}".ToLowerInvariant(), row.Name,
-        row.IsWaiting || row.State.StartsWith("waiting", StringComparison.Ordinal) ? "waiting"
+        row.Kind == JobKind.Batch ? row.Id : row.Name,
+        row.Batch is null ? $"{row.Kind}".ToLowerInvariant() : "batch", row.Batch ?? row.Name,
+        row.IsRejected ? "rejected" : row.IsWaiting || row.State.StartsWith("waiting", StringComparison.Ordinal)
+            ? "waiting"
             : row.State.StartsWith(RunSummary.InCluster, StringComparison.Ordinal) ? "no answer" : row.State,
         row.Progress, row.Began?.ToLocalTime() is not { } began ? "" : began.Date == DateTime.Today ? $"{began:HH:mm}" : $"{began:MM-dd}",
     ];
@@ -109,12 +115,25 @@ internal static class JobsCommands
         var served = (await session.Grains.GetGrain<IClusterViewGrain>(0).Look()).Served;
         return [.. jobs.OrderBy(job => !job.IsActive).Select(job => new JobRow(job.Id, job.Kind, job.Name,
             $"{job.State}".ToLowerInvariant(), ProgressOf(job), job.Waiting is not null,
-            Array.Find(batches, batch => batch.Id == job.Id)?.Created ?? BeganIn(runs.FirstOrDefault(run => run.RunId == job.Id)?.Folder))),
+            Array.Find(batches, batch => batch.Id == job.Id)?.Created,
+            runs.FirstOrDefault(run => run.RunId == job.Id)?.Folder, job.Waiting)),
             .. served.Select(model => new JobRow(model.Name, JobKind.Served, model.Name, "serving", $"{model.CallsPerSecond:0.0}/s"))];
     }
 
-    private static DateTimeOffset? BeganIn(string? folder) =>
-        folder is not null && new FileInfo(new RunFolder(folder).Recipe) is { Exists: true } recipe ? recipe.LastWriteTimeUtc : null;
+    // In JSON a learning batch stays a run, which is what other commands take it for.
+    private static JobRow WithFolder(JobRow row)
+    {
+        if (row.Folder is null || RunEntry.Read(new(row.Folder), null) is not { Recipe: { } recipe } run)
+            return row;
+        return row with
+        {
+            Began = run.Began,
+            Batch = recipe.Batch?.Name,
+            IsRejected = run.Result is { IsRejected: true },
+            Progress = recipe.Batch is null ? row.Progress
+                : $"{new LearningBatch(run.Folder, recipe).Answered}/{recipe.Batch.Prompts}",
+        };
+    }
 
     private static string ProgressOf(JobSummary job) => job switch
     {
@@ -124,5 +143,9 @@ internal static class JobsCommands
     };
 
     private sealed record JobRow(string Id, JobKind Kind, string Name, string State, string Progress, bool IsWaiting = false,
-        DateTimeOffset? Began = null);
+        DateTimeOffset? Began = null, string? Folder = null, string? Waiting = null, string? Batch = null,
+        bool IsRejected = false)
+    {
+        public bool IsActive => State is "running" or "cancelling";
+    }
 }

@@ -6,6 +6,7 @@ using SelfJudge.Answering.Models;
 using SelfJudge.Client.Train;
 using SelfJudge.Hosting;
 using SelfJudge.Hosting.Sessions;
+using SelfJudge.Preferences.Evaluation;
 using SelfJudge.Runs.Folders;
 using SelfJudge.Runs.Models;
 using SelfJudge.Runs.Reporting;
@@ -42,6 +43,12 @@ internal sealed class LearnedResults(LearningBatch batch)
     public async Task<int> Fetch(string? path, AnswerForm form, bool? keepsSeparator, bool waits,
         CancellationToken cancellation)
     {
+        // Another batch's file is refused before the wait.
+        if (waits && File.Exists(path))
+        {
+            var (begun, early) = await batch.LinesOf(path, form, keepsSeparator);
+            await BatchCommands.Write(early, Folder.Name, path, begun, cancellation);
+        }
         var status = await Follow(waits, cancellation);
         var done = batch.Answered;
         var all = batch.Recipe.Batch!.Prompts;
@@ -58,6 +65,8 @@ internal sealed class LearnedResults(LearningBatch batch)
             Notes.Say(line);
         if (status?.State == RunState.Failed)
             throw new UserError($"run {Folder.Name} failed: {status.Message}\nfix the cause, then go on with: {resume}");
+        if (File.Exists(Folder.Result) && RunResult.Load(Folder.Result) is { IsRejected: true, Handover: { } why })
+            Notes.Say($"warning: {why.Conclusion} {why.Remedy}");
         if (StoredWatch.OfLastStage(Folder, batch.Recipe).Warning is { } warning)
             Notes.Say($"warning: {warning}");
         return done < all || waits && !File.Exists(Folder.Result) ? RunExecutor.Cancelled : RunExecutor.Succeeded;
@@ -74,7 +83,8 @@ internal sealed class LearnedResults(LearningBatch batch)
     {
         while (waits && RunAddress.Find(Folder) is { Cluster: null })
             await Task.Delay(LookPeriod, cancellation);
-        if (File.Exists(Folder.Result))
+        // A run serves its model after it has written its result.
+        if (File.Exists(Folder.Result) && !(waits && batch.Recipe.ServeAs is not null))
             return null;
         try
         {
@@ -92,9 +102,12 @@ internal sealed class LearnedResults(LearningBatch batch)
                     continue;
                 said = DateTime.UtcNow;
                 var left = status.SecondsLeft is { } seconds ? $"{Duration.Text(seconds)} left" : "";
+                var stage = batch.Recipe.Stages[0];
+                var position = batch.Answered == batch.Recipe.Batch!.Prompts ? "measuring"
+                    : $"step {status.Step}/{stage.Steps}";
                 // Answers count only once a checkpoint has them, so steps and time show that the batch goes on.
                 await Console.Error.WriteLineAsync($"{batch.Answered}/{batch.Recipe.Batch!.Prompts} prompts saved  "
-                    + $"step {status.Step}/{batch.Recipe.Stages[0].Steps}  waited {waited.Elapsed.TotalSeconds:0} s  "
+                    + $"{position}  waited {waited.Elapsed.TotalSeconds:0} s  "
                     + (status.Waiting ?? left));
             }
         }

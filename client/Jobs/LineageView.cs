@@ -11,8 +11,12 @@ internal static class LineageView
     {
         if (Lineage.Find(folder) is not { } line)
             return;
-        Tables.Print(["run", "prompts", "labels", "score", "distance"], line.Runs().Select(string[] (run) =>
-            [run.Name, $"{run.Prompts:N0}", $"{run.Labels:N0}", $"{run.Score:0.00}", $"{run.Distance:0.0}"]), yielding: 0);
+        var measured = line.Latest();
+        string[] heads = ["run", "prompts", "labels", measured?.Measure ?? "score", "distance", "change"];
+        Tables.Print(heads, line.Runs().Zip(line.Scores(), string[] (run, score) =>
+        [
+            run.Name, $"{run.Prompts:N0}", $"{run.Labels:N0}", $"{score:0.##}", $"{run.Distance:0.0}", run.Verdict(),
+        ]), yielding: 0);
         foreach (var (place, prompt) in line.Prompts.Index())
         {
             Console.WriteLine();

@@ -29,6 +29,10 @@ internal static class RemoveCommands
             // All are checked before the first is touched.
             var folders = parse.GetValue(runs)!.Select(RunNames.Find).DistinctBy(run => run.Id).ToList();
             var removals = folders.ConvertAll(run => new RunRemoval(run, keepsResult));
+            var clusters = keepsResult ? [] : StoredRunStates.ClustersOf(folders, cluster.Named(parse));
+            var served = await ServedRuns.Of(clusters);
+            foreach (var (run, removal) in folders.Zip(removals))
+                ServedRuns.CheckNotServed(run, removal.Removes, served);
             if (!parse.GetValue(dryRun) && !keepsResult)
                 await StoredRunStates.Remove(folders, cluster.Named(parse));
             foreach (var (run, removal) in folders.Zip(removals))

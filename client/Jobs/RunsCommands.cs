@@ -24,7 +24,7 @@ internal static class RunsCommands
         var json = new JsonOption();
         var command = new Command("runs", "List the runs under runs/ and all others that you started, or those that a cluster knows.")
         {
-            json, RemoveCommands.Delete(), RemoveCommands.Prune(),
+            json, RemoveCommands.Delete(), RemoveCommands.Prune(), AcceptCommand.Create(),
         };
         cluster.AddTo(command);
         command.SetAction(async (parse, _) =>

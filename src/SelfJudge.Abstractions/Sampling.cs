@@ -27,7 +27,7 @@ public sealed record Completion(
     internal (string Thoughts, string Answer)? Parts { get; init; }
 
     /// <summary>What a grader reads of it.</summary>
-    internal string GradedText() => ThoughtMarks.Marked(Text, Parts?.Answer);
+    internal string GradedText() => ThoughtMarks.Marked(Text, Parts?.Answer ?? Answer);
 
     /// <summary>The text that a judge reads: the answer if there is one, otherwise the whole text.</summary>
     public string JudgedText() => Answer ?? Text;

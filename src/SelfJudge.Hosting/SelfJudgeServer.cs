@@ -10,10 +10,10 @@ using Microsoft.Extensions.Options;
 using Orleans.Configuration;
 using Orleans.Dashboard;
 using SelfJudge.Abstractions;
-using SelfJudge.Answering;
 using SelfJudge.Grains.Prompts;
 using SelfJudge.Hosting.Access;
 using SelfJudge.Hosting.Clustering;
+using SelfJudge.Hosting.Switching;
 using SelfJudge.Modeling.Hosting;
 using SelfJudge.Runs.Folders;
 using SelfJudge.Runs.Graders;
@@ -67,7 +67,8 @@ public sealed class SelfJudgeServer : IAsyncDisposable
         if (requested is { Tokens.MaySubmit: true, Roots: null })
             throw new AuthenticationException("an access token that may submit needs --runs-root and --models-root: otherwise its holder "
                 + "can read and write every file that the silo's user can");
-        var served = requested.Serve is { } serve ? new ServedModels(serve) : null;
+        var served = requested is { IsEmbedded: true, Serve: null } ? null
+            : new ServedModels(requested.Serve ?? new([]), mayBeSwitched: IsLasting(requested));
         var free = new ReservedPorts(requested.Listen, 3);
         var options = requested with
         {
@@ -130,7 +131,11 @@ public sealed class SelfJudgeServer : IAsyncDisposable
         });
         builder.Services.AddOwnMetrics(RunInstruments.MeterName, RequestInstruments.Name, "Microsoft.Orleans");
         if (served is not null)
+            {
             builder.Services.AddServedModels(served);
+            builder.Services.AddSingleton(s => ActivatorUtilities.CreateInstance<ServingWatch>(s, options.IsSupervised))
+                .AddHostedService(s => s.GetRequiredService<ServingWatch>());
+        }
         // The program around an embedded silo exports the spans of the whole process.
         if (!options.IsEmbedded)
             builder.Services.AddRequestTraces();
@@ -169,14 +174,8 @@ public sealed class SelfJudgeServer : IAsyncDisposable
         _ = _app.Services.GetRequiredService<RunInstruments>();
         _ = _app.Services.GetRequiredService<HealthInstruments>();
         _app.Services.GetRequiredService<FetchedModels>().Clean();
-        try
-        {
-            await (_app.Services.GetService<ServedModels>()?.Open(Grains) ?? Task.CompletedTask);
-        }
-        catch (NoModelHostException)
-        {
-            // Silos start in any order. Requests are refused until a model host has joined.
-        }
+        if (_app.Services.GetService<ServingWatch>() is { } serving)
+            await serving.Open().WaitAsync(cancellation);
     }
 
     /// <summary>Completes when the model host's device hangs, which only ending the process can fix. Null without a model host.</summary>

@@ -81,6 +81,7 @@ public static class SelfJudgeSiloExtensions
             silo.Services.PostConfigure<SiloOptions>(o => o.SiloName = ModelHostSilo.NameOf(modelHost));
         // A strategy takes on the settings of one grain type: a shared one would have those of whichever type came last.
         silo.Services.AddPlacementFilter<OnModelHostStrategy, OnModelHostDirector>(ServiceLifetime.Transient);
+        silo.AddIncomingGrainCallFilter<DisplacedHostFilter>();
         silo.Services.AddSelfJudgeExceptions();
         silo.Services.AddSingleton<OpenCalls>().AddSingleton<IIncomingGrainCallFilter>(s => s.GetRequiredService<OpenCalls>());
         silo.AddGrainExtension<ISignsOfLife, SignsOfLife>();

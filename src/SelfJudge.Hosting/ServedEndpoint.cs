@@ -36,7 +36,7 @@ internal static class ServedEndpoint
         ModelInfo Info(string name) => new(name, "model", began, "selfjudge");
         routes.Get("/v1/models", "List the served models.", _ => new ModelList("list", [.. routes.Models.Names.Select(Info)]));
         routes.Get("/v1/models/{**model}", "Describe a model.", request => Info(routes.Models.Find($"{request.RouteValues["model"]}")
-            .Name));
+            .Version.Model.Name));
         ChatRoutes.Map(routes);
         CompletionRoutes.Map(routes);
         ResponseRoutes.Map(routes);

@@ -19,7 +19,8 @@ using SelfJudge.Runs.Stages;
 namespace SelfJudge.Answering.Answers;
 
 /// <summary>What a user may choose for a learning batch. All else is as in the run that it continues.</summary>
-internal sealed record LearningChoices(int? Samples, double? Kl, SamplingOverrides Sampling, ulong? Seed = null);
+internal sealed record LearningChoices(int? Samples, double? Kl, SamplingOverrides Sampling, ulong? Seed = null,
+    double? LearningRate = null, bool Yardstick = true, string? ServeAs = null);
 
 /// <summary>A run that answers a batch of prompts and learns from their tournaments, seen as a batch.</summary>
 internal sealed class LearningBatch(RunFolder folder, Recipe recipe)
@@ -79,8 +80,15 @@ internal sealed class LearningBatch(RunFolder folder, Recipe recipe)
         var rows = prompts.Read(model);
         GraderSet.CheckRows(next.Judge.Graders.IntersectBy(next.TrainingGraders(), g => g.Name), BatchPrompt.Asked(rows));
         var count = BatchPrompt.Asked(rows).Count();
+        var trained = sampling with { MaxNewTokens = next.Sampling.MaxNewTokens };
         var recipe = next with
         {
+            ServeAs = choices.ServeAs,
+            Continues = next.Continues! with
+            {
+                Yardstick = choices.Yardstick,
+                Sampling = trained == next.Sampling ? null : next.Sampling,
+            },
             Seed = choices.Seed ?? next.Seed,
             Batch = new()
             {
@@ -88,7 +96,7 @@ internal sealed class LearningBatch(RunFolder folder, Recipe recipe)
                 Prompts = count,
                 MaxNewTokens = sampling.MaxNewTokens,
             },
-            Sampling = sampling with { MaxNewTokens = next.Sampling.MaxNewTokens },
+            Sampling = trained,
             Stages = [stage with { Steps = 1 + (count - 1) / stage.Prompts }],
         };
         recipe = RecipeFile.With(recipe, $"continuing {earlier.Run.Name}", []);
@@ -168,6 +176,8 @@ internal sealed class LearningBatch(RunFolder folder, Recipe recipe)
     private static StageRecipe StageOf(Recipe next, LearningChoices choices, string earlier)
     {
         var stage = next.Stages[0] with { Samples = choices.Samples ?? next.Stages[0].Samples };
+        if (choices.LearningRate is { } rate)
+            stage = stage with { LearningRate = rate };
         if (choices.Kl is { } kl)
             stage = stage with { Kl = kl, Loss = new(), Labels = new() };
         if (stage.Kl == 0)

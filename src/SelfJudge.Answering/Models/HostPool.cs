@@ -32,6 +32,8 @@ internal sealed class HostPool(IGrainFactory grains, IReadOnlyList<ModelReferenc
     private IReadOnlyList<string> _hosts = [];
     private TaskCompletionSource _lost = New();
 
+    public Retries Retries { get; } = new(TimeProvider.System, Notes.Say);
+
     /// <summary>Loads the models.</summary>
     /// <exception cref="UserError">There is no model host.</exception>
     public async Task Open()
@@ -64,7 +66,11 @@ internal sealed class HostPool(IGrainFactory grains, IReadOnlyList<ModelReferenc
             try
             {
                 if (await Task.WhenAny(doing, lost) == doing)
-                    return await doing;
+                {
+                    var result = await doing;
+                    Retries.Succeeded();
+                    return result;
+                }
                 doing.Ignore();
             }
             // A host that is back has no models. All of them may be away for a moment.
@@ -72,6 +78,7 @@ internal sealed class HostPool(IGrainFactory grains, IReadOnlyList<ModelReferenc
                 || e is UserError && attempt > 0 || e is DeviceFailedException && hosts.Count > 1)
                 && TimeProvider.System.GetElapsedTime(since ??= TimeProvider.System.GetTimestamp()) < Patience)
             {
+                Retries.Failed(e);
                 await Task.Delay(Pause, cancellation);
             }
         }

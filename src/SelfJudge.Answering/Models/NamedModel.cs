@@ -110,7 +110,7 @@ internal static class NamedModel
             judgeTemplate is null ? TaughtForms.OfResult(recipe, result, output) : [judgeTemplate], recipe.Answering)
         {
             Prior = recipe.Evaluation?.Prior ?? new(),
-            Reference = Chain(result?.From),
+            Reference = Chain(recipe.Continues is null ? result?.From : recipe.Stages[^1].From),
             TaughtSystem = result is { Spec.OnlyImitates: true } && File.Exists(folder.Result)
                 ? RunResult.Load(folder.Result).Supervised?.System : null,
             Probe = result is null ? ProbeFile.Find(folder.Path) : null,

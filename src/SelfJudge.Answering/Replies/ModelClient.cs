@@ -39,6 +39,12 @@ internal sealed class ModelClient(IGrainFactory grains, SubmittedModel model, bo
 
     public SubmittedModel Model => model;
 
+    /// <summary>Why its calls keep failing; null if they do not.</summary>
+    public string? Retrying => _hosts.Retries.Reason;
+
+    /// <summary>What hosts load for it.</summary>
+    public IReadOnlyList<ModelReference> Parts => ModelsOf(model, isOneEnough);
+
     public ChatFormat Format => field ??= new ChatFormat(model.Encoder()?.Dialogue);
 
     private PriorRequest? Prior => PriorRequest.Of(model.Prior, model.Reference is [.., var reference] ? reference.Id : null);

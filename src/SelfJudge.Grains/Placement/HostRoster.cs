@@ -20,7 +20,7 @@ internal sealed record HostRoster
         Hosts = Hosts.Clear().AddRange(members.GroupBy(m => m.Host, (host, silos) =>
         {
             // If a host came back before the cluster noticed the death of its old silo, the later silo counts.
-            var all = silos.OrderBy(m => m.IsThere).ThenBy(m => m.Silo.Generation).ToList();
+            var all = silos.OrderBy(m => m.IsThere).ThenBy(m => m.Silo).ToList();
             var (_, silo, isThere) = all[^1];
             var seen = Hosts.TryGetValue(host, out var before) && before.Silo.Equals(silo) ? before : new Seen(silo);
             return KeyValuePair.Create(host, seen with { IsThere = isThere, HasReturned = all.Count > 1 });

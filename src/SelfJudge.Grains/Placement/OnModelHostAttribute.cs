@@ -18,6 +18,12 @@ public static class ModelHostSilo
     /// <summary>The model host in a silo's name; null if the silo has none.</summary>
     public static string? HostOf(string siloName) =>
         siloName.StartsWith(NamePrefix, StringComparison.Ordinal) ? siloName[NamePrefix.Length..] : null;
+
+    /// <summary>Whether a newer silo has this silo's model host name, and so gets its work.</summary>
+    internal static bool IsDisplaced(SiloAddress silo, ClusterMembershipSnapshot cluster) =>
+        cluster.Members.TryGetValue(silo, out var own) && own.Name.StartsWith(NamePrefix, StringComparison.Ordinal)
+        && cluster.Members.Values.Any(other =>
+            other.Status == SiloStatus.Active && other.Name == own.Name && other.SiloAddress.CompareTo(silo) > 0);
 }
 
 /// <summary>
@@ -65,7 +71,7 @@ public sealed class OnModelHostDirector(IClusterMembershipService membership) : 
         var name = strategy.ByKey ? target.GrainIdentity.Key.ToString() : null;
         var (all, members) = (silos.ToList(), membership.CurrentSnapshot.Members);
         var kept = all.Where(silo => members.TryGetValue(silo, out var member) && ModelHostSilo.HostOf(member.Name) is { } host
-            && (name is null || host == name)).ToList();
+            && (name is null || host == name) && !ModelHostSilo.IsDisplaced(silo, membership.CurrentSnapshot)).ToList();
         return kept.Count > 0 || strategy.IsNeeded ? kept : all;
     }
 }

@@ -22,6 +22,14 @@ public interface IModelLoaderGrain : IGrainWithStringKey
     Task<string?> FindOther(TemplateFiles templates);
 }
 
+/// <summary>Frees models of a host, whose name is its key. Whoever still needs one loads it again.</summary>
+[Alias("sj.IModelUnloaderGrain")]
+internal interface IModelUnloaderGrain : IGrainWithStringKey
+{
+    [Alias("Unload"), ResponseTimeout(LongCalls.Limit)]
+    Task Unload(string[] models);
+}
+
 /// <summary>The SHA-256 of each template that is a file, by its path.</summary>
 [GenerateSerializer, Immutable, Alias("sj.TemplateFiles")]
 public sealed record TemplateFiles([property: Id(0)] IReadOnlyDictionary<string, string> Hashes);

@@ -9,8 +9,12 @@ namespace SelfJudge.Grains.Replicas;
 
 /// <summary>Loads the models that consoles ask for on its silo's host.</summary>
 [Reentrant, OnModelHost(byKey: true), Immovable, GrainType("model-loader")]
-public sealed class ModelLoaderGrain(IModelHost host, FetchedModels fetched) : Grain, IModelLoaderGrain
+public sealed class ModelLoaderGrain(IModelHost host, FetchedModels fetched)
+    : Grain, IModelLoaderGrain, IModelUnloaderGrain
 {
+    Task IModelUnloaderGrain.Unload(string[] models) =>
+        Task.WhenAll(host.Status.Models.Intersect(models).Select(host.UnloadAsync));
+
     public async Task<bool> Load(ModelReference model, IModelOwner? owner)
     {
         try

@@ -51,6 +51,7 @@ internal sealed class RunEvaluation(string runId, RunRequest request, Recipe rec
     {
         RunOutcome? outcome = null;
         SupervisedResult? supervised;
+        YardstickResult? measured = null;
         try
         {
             if (data is ExampleData examples)
@@ -58,6 +59,8 @@ internal sealed class RunEvaluation(string runId, RunRequest request, Recipe rec
             else
                 await Answer();
             supervised = await new SupervisedEvaluation(recipe, _hosts, grains).Run(data);
+            if (recipe is { CanBeRejected: true, Task: null, Continues.Yardstick: true })
+                measured = await new YardstickEvaluation(runId, request, recipe, _hosts, grains, phase).Run(kinds);
             await CompleteLineage();
         }
         finally
@@ -68,6 +71,11 @@ internal sealed class RunEvaluation(string runId, RunRequest request, Recipe rec
             : new RunComparison(runId, request, recipe, EvaluationJudge.Of(recipe), kinds, Prompts, baseline, grains, phase, _scores.IdsOf);
         outcome ??= await _scores.Outcome(folder, stages, comparison is null ? null : comparison.WinRateOf, () =>
             comparison?.Judge());
+        if (recipe is { CanBeRejected: true, Task: null })
+        {
+            outcome.Yardstick = measured;
+            outcome.Chosen = new LineCheck(folder, recipe).Reject(measured);
+        }
         await outcome.Write(elapsed(), supervised);
     }
 
@@ -124,7 +132,8 @@ internal sealed class RunEvaluation(string runId, RunRequest request, Recipe rec
             var model = await grains.GetGrain<ITrainerGrain>(runId).EnsureLoaded(request, stage);
             var replica = grains.GetGrain<IPolicyReplicaGrain>(model.Host);
             var sampled = await Task.WhenAll(line.Prompts.Select((prompt, i) => replica.Sample(
-                new SampleRequest(model.Id, Asked([new Turn(Role.User, prompt)]), [(ulong)i], recipe.Sampling, null),
+                new SampleRequest(model.Id, Asked([new Turn(Role.User, prompt)]), [(ulong)i], recipe.UsualSampling,
+                    null),
                     default)));
             return [.. sampled.Select(response => response.Completions[0].Text)];
         }

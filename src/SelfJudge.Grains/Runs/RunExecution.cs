@@ -1,5 +1,6 @@
 using Orleans.Runtime.Placement;
 using SelfJudge.Abstractions;
+using SelfJudge.Grains.Serving;
 using SelfJudge.Grains.Training;
 using SelfJudge.Modeling.Checkpoints;
 using SelfJudge.Preferences.Data;
@@ -152,6 +153,8 @@ internal sealed class RunExecution(string runId, RunRequest request, Recipe reci
         await Task.Run(() => Inheritance.Record(_folder, recipe, data));
         await new RunEvaluation(runId, request, recipe, _folder, _progress.Finished, data, grains, _progress.Evaluating,
             _progress.Warnings.Add).Run(Kinds, () => _progress.Seconds);
+        if (recipe.ServeAs is { } name && !IsToEnd)
+            _progress.Warnings.AddRange(await RunServing.Serve(name, _folder, grains));
     }
 
     // Returns false if the run was cancelled.

@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using Orleans.Runtime.Placement;
 using SelfJudge.Abstractions;
 using SelfJudge.Grains.Monitoring;
+using SelfJudge.Grains.Placement;
 using SelfJudge.Grains.Training;
 using SelfJudge.Modeling.Checkpoints;
 using SelfJudge.Modeling.Hosting;
@@ -22,6 +23,8 @@ public sealed partial class RunGrain
 
     // A rolling replacement of silos interrupts an evaluation many times. But a run that kills each of its silos must fail eventually.
     private static readonly TimeSpan PatienceWithSilos = TimeSpan.FromMinutes(15);
+
+    private readonly Retries _retries = new(time);
 
     private IRunningRunsGrain RunningRuns => GrainFactory.GetGrain<IRunningRunsGrain>(0);
 
@@ -120,7 +123,11 @@ public sealed partial class RunGrain
                 if (ended.HasAdvanced || options.IsStoreAway())
                     failures = 0;
                 if (failures++ == 0)
+                {
                     since = time.GetTimestamp();
+                    _retries.Succeeded();
+                }
+                _retries.Failed(e);
                 if (failures > Starts && time.GetElapsedTime(since) > (silos.LeftLately() is null ? Patience : PatienceWithSilos))
                     throw;
                 LogInterrupted(e, this.GetPrimaryKeyString());

@@ -150,6 +150,12 @@ public sealed partial class RunGrain([PersistentState("run")] IPersistentState<R
         };
         if (status.State == RunState.Running && options.WaitingForStore is { } store)
             return status with { Message = store };
+        if (status is { State: RunState.Running, Message: null } && _execution is { HasAdvanced: false })
+            status = status with { Message = _retries.Reason };
+        // Its user has renamed or removed the folder. Without a folder, a run is listed no more.
+        var hasEnded = _execution is not null && status.State is RunState.Completed or RunState.Cancelled;
+        if (hasEnded && !Directory.Exists(status.Folder))
+            return status with { Folder = "" };
         var stands = status.Waiting is not null || status.State == RunState.Cancelled || _execution is null;
         return stands && status.Folder.Length > 0 ? _logged.Complete(status) : status;
     }

@@ -1,9 +1,11 @@
 using SelfJudge.Abstractions;
 using SelfJudge.Grains.Judging;
+using SelfJudge.Preferences.Data.Examples;
 using SelfJudge.Preferences.Data.Tasks;
 using SelfJudge.Preferences.Evaluation;
 using SelfJudge.Preferences.Judging;
 using SelfJudge.Preferences.Recipes;
+using SelfJudge.Preferences.Sampling;
 using SelfJudge.Preferences.Tasks;
 using SelfJudge.Preferences.Templates;
 using SelfJudge.Runs.Evaluation;
@@ -20,6 +22,11 @@ internal sealed class TaskEvaluation(string runId, Recipe recipe, RunFolder fold
 {
     private const int RowsAtOnce = 128, DoubtfulShown = 50;
 
+    private readonly IReadOnlyList<IReadOnlyList<Turn>> _heldOut =
+        recipe.Continues is { Yardstick: false } ? [] : data.HeldOutPrompts;
+
+    private SamplingOptions Greedy => recipe.Answering with { Temperature = 0 };
+
     public async Task<RunOutcome> Run(IReadOnlyList<StageSummary> stages)
     {
         var last = recipe.Stages[^1];
@@ -27,10 +34,13 @@ internal sealed class TaskEvaluation(string runId, Recipe recipe, RunFolder fold
             [await Measure(recipe.Control ?? recipe.Continues?.Policy ?? EvaluationRecipe.Start),
                 await Measure(last.Name)];
         var check = new TaskCheck(recipe, data, models[0], models[1]);
-        var chosen = check.Choose(StoredWatch.OfLastStage(folder, recipe).Drift);
+        var yardstick = Store(models[0], models[1]);
+        var line = recipe.CanBeRejected ? new LineCheck(folder, recipe) : null;
+        var measured = _heldOut.Count == 0 ? null : line?.Compare(check.Measure, check.Measured(yardstick));
+        var chosen = line?.Reject(measured) ?? check.Choose(StoredWatch.OfLastStage(folder, recipe).Drift);
         var filled = recipe is { Task.Fill: not null, Batch: null } ? await Fill(chosen?.Model ?? last.Name) : [];
         var doubtful = Doubtful(recipe.Batch is null ? filled : WinnersOfBatch()).ToList();
-        var prompts = data.HeldOutPrompts;
+        var prompts = _heldOut;
         return new RunOutcome(recipe, folder, stages)
         {
             Prompts = prompts,
@@ -43,6 +53,7 @@ internal sealed class TaskEvaluation(string runId, Recipe recipe, RunFolder fold
             EvaluationJudge = null,
             Bracket = null,
             Chosen = chosen,
+            Yardstick = measured,
             OfTask = check.Result(chosen, filled.Count) with
             {
                 ToCheck = doubtful.Count,
@@ -51,10 +62,28 @@ internal sealed class TaskEvaluation(string runId, Recipe recipe, RunFolder fold
         };
     }
 
+    private Yardstick Store(HeldOutAnswers before, HeldOutAnswers after)
+    {
+        var yardstick = new Yardstick(Greedy, [.. _heldOut.Select((prompt, i) =>
+            new YardstickRow(prompt, prompt[^1].Row, 0, before.Completions[i], after.Completions[i]))]);
+        yardstick.Write(folder);
+        return yardstick;
+    }
+
+    // Null unless the earlier run has answered every prompt in the same way.
+    private List<Completion>? StoredAnswers(string model)
+    {
+        if (model != recipe.Continues?.Policy || Yardstick.Find(folder) is not { } stored || stored.Sampling != Greedy)
+            return null;
+        var known = stored.Rows.ToLookup(row => PromptHistory.KeyOf(row.Prompt), row => row.Before);
+        var answers = _heldOut.SelectMany(p => known[PromptHistory.KeyOf(p)].OfType<Completion>().Take(1)).ToList();
+        return answers.Count == _heldOut.Count ? answers : null;
+    }
+
     private async Task<HeldOutAnswers> Measure(string model)
     {
-        var prompts = data.HeldOutPrompts;
-        var answers = await Answer(model, prompts, $"answers of {model}");
+        var prompts = _heldOut;
+        var answers = StoredAnswers(model) ?? await Answer(model, prompts, $"answers of {model}");
         if (GraderSum.Parse(recipe.JudgeOf(recipe.Stages[^1]).Name) is not { } graders)
             return new(model, answers);
         var scores = await Task.WhenAll(prompts.Zip(answers, (prompt, answer) =>
@@ -94,7 +123,7 @@ internal sealed class TaskEvaluation(string runId, Recipe recipe, RunFolder fold
         async Task<Completion> Ask(IReadOnlyList<Turn> prompt, int place, CancellationToken cancellation)
         {
             var (host, ids) = loaded[place % loaded.Count];
-            var request = new SampleRequest(ids[0], prompt, [0], recipe.Answering with { Temperature = 0 }, null)
+            var request = new SampleRequest(ids[0], prompt, [0], Greedy, null)
             {
                 Steering = ReplySteering.For(data.Card),
                 SeparatesThoughts = true,

@@ -2,6 +2,7 @@ using SelfJudge.Abstractions;
 using SelfJudge.Answering;
 using SelfJudge.Answering.Answers;
 using SelfJudge.Grains.Monitoring;
+using SelfJudge.Grains.Placement;
 using SelfJudge.Hosting.Clustering;
 
 namespace SelfJudge.Hosting;
@@ -15,6 +16,9 @@ internal sealed record BatchProgress(int Done, int Failed)
 /// <summary>Turns the lines of a batch's input into results.</summary>
 internal interface IBatchWork : IDisposable
 {
+    /// <summary>Why its calls keep failing; null if they do not.</summary>
+    string? Retrying { get; }
+
     /// <summary>Loads the models.</summary>
     Task Open();
 
@@ -36,6 +40,8 @@ internal sealed class BatchExecution(string id, StoredFile input, BatchPlan plan
     private readonly SemaphoreSlim _repeating = new(1);
     private readonly LastMinute _answered = new(1, time);
     private readonly BatchRecords _stored = new(id, records);
+    private readonly Retries _retries = new(time, reason => Notes.Say($"batch {id} is {reason}"));
+    private IBatchWork? _work;
     private int _tallied = before.Done, _losses;
     private volatile bool _isInDoubt;
 
@@ -57,6 +63,9 @@ internal sealed class BatchExecution(string id, StoredFile input, BatchPlan plan
 
     /// <summary>What it waits for, in words for its status; null if it does not wait.</summary>
     public string? Awaited { get; private set; }
+
+    /// <summary>Why its work keeps failing; null if it does not.</summary>
+    public string? Retrying => _work?.Retrying ?? _retries.Reason;
 
     /// <summary>Is told the index of the first result that the store has lost.</summary>
     public Action<int> Lost { get; init; } = _ => { };
@@ -101,6 +110,9 @@ internal sealed class BatchExecution(string id, StoredFile input, BatchPlan plan
             }
             catch (Exception e) when (Failures.Classify(e).IsTransient || cancellation.IsCancellationRequested)
             {
+                _work = null;
+                if (e is not NoModelHostException && !cancellation.IsCancellationRequested)
+                    _retries.Failed(e);
                 Awaited = e is NoModelHostException ? "waiting for a model host" : "waiting for the cluster's silos and store to answer";
                 await Task.Delay(Pause, time, cancellation);
             }
@@ -146,6 +158,7 @@ internal sealed class BatchExecution(string id, StoredFile input, BatchPlan plan
     {
         plan.CheckModels();
         using IBatchWork work = plan.Endpoint is null ? new PromptWork(id, plan, grains) : new RequestWork(id, plan, grains, time);
+        _work = work;
         await work.Open().WaitAsync(cancellation);
         Awaited = null;
         var window = new WorkWindow { AtFirst = AtFirst, AtOnce = AtOnce, IsOrdered = true };
@@ -178,8 +191,9 @@ internal sealed class BatchExecution(string id, StoredFile input, BatchPlan plan
         {
             return await records.Add(id, index, result);
         }
-        catch (StoreException)
+        catch (StoreException e)
         {
+            _retries.Failed(e);
             return null;
         }
     }
@@ -215,6 +229,7 @@ internal sealed class BatchExecution(string id, StoredFile input, BatchPlan plan
 
     private async Task Count(StoredLines result)
     {
+        _retries.Succeeded();
         var isNew = Progress.Done >= _tallied;
         if (isNew && result.Timeline is not null && Math.Max(Tally.Prompts, Tally.Judged) < MostTallied)
             Tally.Add(PromptResult.FromJson(result.Lines[0]));

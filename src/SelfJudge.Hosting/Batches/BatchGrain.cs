@@ -75,7 +75,7 @@ internal sealed partial class BatchGrain([PersistentState("batch")] IPersistentS
             List.Remove(Id).Ignore();
         if (Batch.State == RunState.Completed && store is not { IsAway: true } && await HasLostResults())
             await MakeGood();
-        var awaited = _execution is null ? null : store?.Awaited ?? _execution.Awaited;
+        var awaited = _execution is null ? null : store?.Awaited ?? _execution.Retrying ?? _execution.Awaited;
         var progress = _execution?.Progress ?? new BatchProgress(Batch.Done, Batch.Failed);
         return Batch.Request is not { } request ? null : new BatchStatus(Id, request.Input, request.Description, Plan.Endpoint,
             Plan.Metadata, Batch.State, progress.Done, progress.Failed, Batch.Created, Batch.Ended, _execution?.PromptsPerSecond ?? 0,
@@ -132,6 +132,7 @@ internal sealed partial class BatchGrain([PersistentState("batch")] IPersistentS
             Batch.Done = 0;
             Batch.Failed = 0;
             await Settled(Save());
+            writer.ThrowIfRefused(GrainContext);
             await Stored.Remove(input.Lines);
             // A file that was uploaded over HTTP is its owner's, and may serve other batches.
             if (Plan.Endpoint is null)

@@ -51,6 +51,9 @@ internal sealed record BatchPlan(IReadOnlyList<BatchModel> Models, Dictionary<st
         }
     }
 
+    /// <summary>What model hosts call its models.</summary>
+    public IEnumerable<string> Ids() => PartsOf(Models).Select(part => part.Id);
+
     public bool HasSameModels() => Fingerprints.Keys.All(folder => Directory.Exists(folder) && IsUnchanged(folder));
 
     private bool IsUnchanged(string folder) => Fingerprints.GetValueOrDefault(folder) is { } stored

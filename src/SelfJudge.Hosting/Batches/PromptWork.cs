@@ -21,6 +21,8 @@ internal sealed class PromptWork : IBatchWork
     /// <summary>The key of the grain that plays a prompt of a batch.</summary>
     public static string KeyOf(string batch, int index) => $"{batch}/{index}";
 
+    public string? Retrying => _client.Retrying;
+
     public Task Open() => _client.Open();
 
     public async Task<StoredLines> Answer(int index, string line, CancellationToken cancellation)

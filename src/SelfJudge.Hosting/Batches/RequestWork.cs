@@ -15,6 +15,8 @@ internal sealed class RequestWork(string batch, BatchPlan plan, IGrainFactory gr
 
     private readonly ServedModels _models = ServedModels.Of(plan.Models);
 
+    public string? Retrying => _models.All.Select(model => model.Client.Retrying).OfType<string>().FirstOrDefault();
+
     public Task Open() => _models.Open(grains);
 
     public async Task<StoredLines> Answer(int index, string line, CancellationToken cancellation)
@@ -39,7 +41,8 @@ internal sealed class RequestWork(string batch, BatchPlan plan, IGrainFactory gr
         using var asked = new MemoryStream(Encoding.UTF8.GetBytes(body.GetRawText()));
         using var answer = new MemoryStream();
         var http = new DefaultHttpContext { Request = { ContentType = "application/json", Body = asked }, Response = { Body = answer } };
-        var call = new ApiCall(http, _models, null, cancellation) { Created = time.GetUtcNow().ToUnixTimeSeconds() };
+        var now = time.GetUtcNow().ToUnixTimeSeconds();
+        using var call = new ApiCall(http, _models, null, cancellation) { Created = now };
         try
         {
             await (plan.Endpoint == Chat ? ChatRoutes.Answer(call, await RequestBody.Read<ChatCompletionRequest>(http, cancellation))

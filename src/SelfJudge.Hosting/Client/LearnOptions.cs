@@ -26,4 +26,13 @@ public sealed record LearnOptions
     public SamplingOverrides Sampling { get; init; } = new();
 
     public ulong? Seed { get; init; }
+
+    /// <summary>For this batch only, as its sampling is.</summary>
+    public double? LearningRate { get; init; }
+
+    /// <summary>Whether the run is measured against the one before, and rejected if it is clearly worse.</summary>
+    public bool Yardstick { get; init; } = true;
+
+    /// <summary>The name under which the cluster serves the new model, unless the run is rejected.</summary>
+    public string? ServeAs { get; init; }
 }

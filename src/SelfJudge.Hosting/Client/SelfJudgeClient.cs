@@ -121,6 +121,9 @@ public sealed class SelfJudgeClient : IAsyncDisposable
     internal Task<StartedRun> Start(Recipe recipe, RunFolder folder)
     {
         ObjectDisposedException.ThrowIf(_isDisposed, this);
+        // A run that has begun may be finished anywhere.
+        if (!File.Exists(folder.Recipe))
+            CheckCanServe(recipe.ServeAs);
         return StartedRun.Start(recipe, folder, _cluster, _device, _isVerbose);
     }
 
@@ -128,6 +131,7 @@ public sealed class SelfJudgeClient : IAsyncDisposable
     {
         var run = RunNames.TryFind(model)
             ?? throw (Path.Exists(model) ? LearningBatch.NoJudge(model) : NamedModel.Unknown(model, "--model"));
+        CheckCanServe(options.ServeAs);
         ContinuedRecipe.CheckCanWait(run, _cluster);
         if (options.Output == "" || File.Exists(new RunFolder(options.Output).Recipe))
             throw new UserError($"--learn '{options.Output}': name a new folder. 'resume' goes on with a run that has "
@@ -135,7 +139,8 @@ public sealed class SelfJudgeClient : IAsyncDisposable
         var earlier = new Continuation(run);
         var folder = RunNames.New(options.Output, "");
         using var prompts = await PromptFile.Open(options.Prompts, options.Columns, cancellation);
-        var choices = new LearningChoices(options.Samples, options.Kl, options.Sampling, options.Seed);
+        var choices = new LearningChoices(options.Samples, options.Kl, options.Sampling, options.Seed,
+            options.LearningRate, options.Yardstick, options.ServeAs);
         return await LearningBatch.Start(earlier, folder, prompts, choices, Check, recipe => Start(recipe, folder));
 
         void Check(Recipe recipe)
@@ -145,6 +150,12 @@ public sealed class SelfJudgeClient : IAsyncDisposable
             foreach (var line in earlier.Describe(recipe))
                 Notes.Say(line);
         }
+    }
+
+    private void CheckCanServe(string? name)
+    {
+        if (name is not null && _cluster is null)
+            throw new UserError($"only a cluster can serve the model as {name}: add --detach or --cluster");
     }
 
     private Task<RunHandle> Followed(Func<Task<StartedRun>> start, IProgress<RunUpdate>? progress,

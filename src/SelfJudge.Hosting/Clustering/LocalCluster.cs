@@ -135,7 +135,8 @@ internal static class LocalCluster
             held = TryLock();
         }
         if (held is null)
-            throw new UserError("the local cluster is up already: 'cluster status' shows it, and 'cluster down' stops it");
+            throw new UserError("the local cluster is up already: 'cluster status' shows it, 'cluster serve' "
+                + "changes its served models, and 'cluster down' stops it");
         BusyFiles.Delete(StateFile);
         BusyFiles.Delete(StopFile);
         Directory.CreateDirectory(Logs);

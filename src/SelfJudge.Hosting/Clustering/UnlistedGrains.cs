@@ -9,7 +9,7 @@ namespace SelfJudge.Hosting.Clustering;
 internal sealed class UnlistedGrains : IIncomingGrainCallFilter
 {
     private static readonly string[] Kinds =
-        ["batch", "batch-list", "stored-file", "run", "running-runs", "cluster", "management"];
+        ["batch", "batch-list", "stored-file", "run", "running-runs", "cluster", "management", "serving"];
 
     private readonly ConcurrentDictionary<GrainId, bool> _grains = new();
 

@@ -124,12 +124,11 @@ internal sealed class SiloCommand
         IsSupervised = parse.GetValue(_supervised),
         OwnsProcess = true,
         Graders = _graders.Resolve(parse),
-        Serve = parse.GetValue(_serve) is not [_, ..] served ? null
-            : new ServeOptions([.. ServingOptions.Pairs(served).Select(model => new ServedModel(model.Name, model.Path))])
-            {
-                MaxRequests = _limits.MaxRequests(parse),
-                RequestTimeout = _limits.Timeout(parse),
-            },
+        Serve = new([.. ServingOptions.Pairs(parse.GetValue(_serve)).Select(m => new ServedModel(m.Name, m.Path))])
+        {
+            MaxRequests = _limits.MaxRequests(parse),
+            RequestTimeout = _limits.Timeout(parse),
+        },
     }));
 
     private static void FollowSupervisor(CancellationTokenSource stop)
@@ -154,7 +153,7 @@ internal sealed class SiloCommand
             Console.WriteLine($"pages at {(options.Tokens is null ? PageKey.Link(pages) : pages)}");
         if (options.Store is { } store)
             Console.WriteLine($"clients find the cluster by --cluster {store.AddressOf(options.ClusterId)}");
-        if (options.Serve is { } serve)
+        if (options.Serve is { Models.Count: > 0 } serve)
             Console.WriteLine($"serving {string.Join(", ", serve.Models.Select(m => m.Name))} at {new Uri(server.Dashboard, "/v1")}");
     }
 

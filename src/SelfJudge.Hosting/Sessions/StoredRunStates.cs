@@ -34,8 +34,7 @@ internal static class StoredRunStates
     /// <exception cref="RunFolderException">A cluster is executing one of the runs.</exception>
     public static async Task Remove(IReadOnlyList<RunFolder> runs, ClusterAddress? named)
     {
-        var clusters = runs.Select(Remembered).Prepend(named).OfType<ClusterAddress>();
-        foreach (var cluster in clusters.DistinctBy(cluster => $"{cluster}").Where(cluster => !cluster.IsLocal))
+        foreach (var cluster in ClustersOf(runs, named))
             await TryRemove(runs, cluster);
         var isLocalDone = LocalCluster.State is { } local
             ? await TryRemove(runs, ClusterAddress.Parse(local.Cluster) with { Tls = local.Tls })
@@ -62,6 +61,11 @@ internal static class StoredRunStates
             File.Delete(file);
         }
     }
+
+    /// <summary>The clusters that may know some runs, apart from the local one.</summary>
+    public static IEnumerable<ClusterAddress> ClustersOf(IEnumerable<RunFolder> runs, ClusterAddress? named) =>
+        runs.Select(Remembered).Prepend(named).OfType<ClusterAddress>().DistinctBy(cluster => $"{cluster}")
+            .Where(cluster => !cluster.IsLocal);
 
     private static string AddressOf(RunFolder run) => Path.Combine(Addresses, run.Id);
 

@@ -121,12 +121,17 @@ public sealed class LoraAdapter : IDisposable
         var adapter = new LoraAdapter(model, config.For(model), device);
         using var scope = Ops.Scope();
         foreach (var p in adapter.Buffer.Layout.Parameters.Where(p => p.Role == ParameterRole.AdapterDown))
-        {
-            var values = new float[p.Size];
-            CounterRandom.FillUniform(values, Seeds.Derive(seed, p.Name), 1f / MathF.Sqrt(p.Shape[1]));
-            Ops.CopyInto(adapter.Buffer.View(p.Name), Ops.FromArray(values, device, p.Shape));
-        }
+        Ops.CopyInto(adapter.Buffer.View(p.Name), Ops.FromArray(InitialValues(p, seed), device, p.Shape));
         return adapter;
+    }
+
+    /// <summary>Random for A, and zero for all else.</summary>
+    internal static float[] InitialValues(Parameter part, ulong seed)
+    {
+        var values = new float[part.Size];
+        if (part.Role == ParameterRole.AdapterDown)
+            CounterRandom.FillUniform(values, Seeds.Derive(seed, part.Name), 1f / MathF.Sqrt(part.Shape[1]));
+        return values;
     }
 
     /// <summary>A deep copy.</summary>

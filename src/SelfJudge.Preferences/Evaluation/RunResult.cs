@@ -47,6 +47,16 @@ public sealed record RunResult
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Drift { get; init; }
 
+    /// <summary>Null unless the run continues another, and was measured against it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public YardstickResult? Yardstick { get; init; }
+
+    /// <summary>
+    /// Whether a continued run hands on the model that it began with. <see cref="Handover"/> says why.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsRejected { get; init; }
+
     /// <summary>Null unless the run has learned a task from examples.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public TaskResult? Task { get; init; }
@@ -67,7 +77,7 @@ public sealed record RunResult
     /// <summary>Each policy's results on held-out prompts; empty if the run has no evaluation.</summary>
     public IReadOnlyList<PolicyResult> Policies { get; init; } = [];
 
-    /// <summary>Which model the run handed over, and why; null if its recipe has no control.</summary>
+    /// <summary>Which model the run handed over, and why; null unless it has a control or was rejected.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public HandoverResult? Handover { get; init; }
 

@@ -1,4 +1,5 @@
 using SelfJudge.Preferences.Methods;
+using SelfJudge.Preferences.Sampling;
 using SelfJudge.Preferences.Settings;
 
 namespace SelfJudge.Preferences.Recipes;
@@ -14,6 +15,17 @@ public sealed record ContinuationRecipe
 
     [Setting("Stages of earlier runs, which this run may name as its reference, judge or baseline.")]
     public IReadOnlyList<InheritedStage> Stages { get; init; } = [];
+
+    [Setting("From revision 6 on, compare the run with the earlier one on held-out prompts, and reject it if it is "
+        + "worse. Drift rejects it in any case.")]
+    public bool Yardstick { get; init; } = true;
+
+    [Setting("The earlier run's sampling, if a batch has its own. The finished model and later runs go back to it.")]
+    public SamplingOptions? Sampling { get; init; }
+
+    [Setting("The line's usual rate. Later runs go back to it after a batch or a rejected run.", AtLeast = 0,
+        AtMost = 1_000_000)]
+    public double? LearningRate { get; init; }
 }
 
 /// <summary>A stage that an earlier run has finished.</summary>

@@ -64,6 +64,9 @@ public sealed record Recipe
         + "stage's judge fails its check, an alarm fires, or the evaluation finds the last model worse. It is also the default baseline.")]
     public string? Control { get; init; }
 
+    [Setting("The name under which the run's cluster serves its model when it ends, unless the run is rejected.")]
+    public string? ServeAs { get; init; }
+
     [Setting("How many checkpoints to keep. The minimum leaves a fallback for a damaged one.", AtLeast = 2,
         AtMost = 1_000_000)]
     public int KeepCheckpoints { get; init; } = 2;
@@ -79,7 +82,14 @@ public sealed record Recipe
         Continues is null ? Stages : Continues.Stages.Select(stage => stage.ToStage()).Concat(Stages);
 
     /// <summary>How the finished model's answers are drawn.</summary>
-    internal SamplingOptions Answering => Sampling with { MaxNewTokens = AnswerTokens ?? Sampling.MaxNewTokens };
+    internal SamplingOptions Answering =>
+        UsualSampling with { MaxNewTokens = AnswerTokens ?? Sampling.MaxNewTokens };
+
+    /// <summary>The sampling without the changes that a batch has made for itself.</summary>
+    internal SamplingOptions UsualSampling => Continues?.Sampling ?? Sampling;
+
+    /// <summary>Whether the run hands on the model that it began with if it has done harm.</summary>
+    internal bool CanBeRejected => Continues is not null && Rules.RejectsHarmfulRuns;
 
     internal StageRecipe StageNamed(string name) => AllStages.First(stage => stage.Name == name);
 

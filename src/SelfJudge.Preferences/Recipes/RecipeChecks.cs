@@ -82,6 +82,8 @@ internal static class RecipeChecks
             foreach (var check in StageChecks(recipe, i, isNew))
                 yield return check with { Key = $"stages[{i}].{check.Key}" };
         var controls = recipe.Stages.SkipLast(1).Where(s => s.Spec.IsPolicy).Select(s => s.Name).ToList();
+        yield return (recipe.ServeAs != "" && recipe.ServeAs?.AsSpan().ContainsAny('@', '=') != true, "serve_as",
+            "write the name that clients use, without @ and =");
         yield return (recipe.Control is null || controls.Contains(recipe.Control), "control",
             $"'{recipe.Control}' is not a stage before the last one that trains a policy; those are {Names(controls)}");
         yield return (recipe.Control is null || recipe.Stages[^1].Spec.IsPolicy, "control", "the last stage must train a policy");

@@ -86,6 +86,9 @@ internal readonly record struct RevisionRules(int Number)
     /// <summary>Along a line of runs, prompts keep their side of the split, and drift adds up.</summary>
     public bool InheritsHistory => Number >= Revisions.Sixth;
 
+    /// <summary>A continued run that is clearly worse, or has drifted, hands on the model that it began with.</summary>
+    public bool RejectsHarmfulRuns => Number >= Revisions.Sixth;
+
     /// <summary>A single answer that is neither a text nor turns is learned as its JSON.</summary>
     public bool ReadsJsonAnswers => Number >= Revisions.Sixth;
 

@@ -36,7 +36,12 @@ internal sealed class Continuation(RunFolder run)
 
     public Recipe Earlier { get; } = run.LoadRecipe();
 
-    public StageRecipe Last => Earlier.Stages[^1];
+    /// <summary>Its last stage, without a learning rate that was meant for one batch or has done harm.</summary>
+    public StageRecipe Last => field ??=
+        Earlier.Continues?.LearningRate is { } usual && (Earlier.Batch is not null || Result is { IsRejected: true })
+            ? Earlier.Stages[^1] with { LearningRate = usual } : Earlier.Stages[^1];
+
+    private RunResult? Result => File.Exists(run.Result) ? RunResult.Load(run.Result) : null;
 
     public bool HasJudge => CanFollow(Earlier);
 
@@ -63,7 +68,15 @@ internal sealed class Continuation(RunFolder run)
             Revision = Revisions.Latest,
             // Random initial weights are made from the seed.
             Seed = Earlier.Model.Path is null ? Earlier.Seed : unchecked(Earlier.Seed + 1),
-            Continues = new() { Run = run.Path, Policy = Policy, Stages = [.. inherited.Select(InheritedStage.Of)] },
+            Continues = new()
+            {
+                Run = run.Path,
+                Policy = Policy,
+                Stages = [.. inherited.Select(InheritedStage.Of)],
+                LearningRate = stage.LearningRate,
+            },
+            Sampling = Earlier.UsualSampling,
+            ServeAs = null,
             Batch = null,
             Data = new() { World = Earlier.Data.World },
             Judge = Earlier.Judge with
@@ -109,8 +122,10 @@ internal sealed class Continuation(RunFolder run)
             + $"{next.Batch?.MaxNewTokens ?? sampling.MaxNewTokens} tokens, template {next.Model.DialogueTemplate}";
         if (stage.Method != Last.Method)
             yield return $"  method: {stage.Spec.Name} after {Last.Spec.Name}, at the rate {stage.LearningRate}";
-        var result = File.Exists(run.Result) ? RunResult.Load(run.Result) : null;
-        if (result?.Handover is { } chosen && chosen.Model != Last.Name)
+        var result = Result;
+        if (result is { IsRejected: true })
+            yield return $"warning: {result.Handover!.Conclusion}";
+        else if (result?.Handover is { } chosen && chosen.Model != Last.Name)
             yield return $"warning: {run.Name} did not keep the model of {Last.Name}. {chosen.Conclusion}";
         else if (result is not null && Headline.Of(result) is { IsJudgeDoubtful: true, Judge: var doubt })
             yield return $"warning: in {run.Name}: {doubt}";

@@ -20,8 +20,12 @@ internal static class Inheritance
     {
         if (data is ExampleData task)
             TaskLogs.Write(run, task.Examples);
-        if (recipe.Data.WorldPairs == 0 && Continuation.CanFollow(recipe))
-            JsonLines.Write(run.UsedPrompts, [OfData(run, recipe, data)], JsonLines.Json);
+        if (recipe.Data.WorldPairs > 0 || !Continuation.CanFollow(recipe))
+            return;
+        var prompts = OfData(run, recipe, data);
+        JsonLines.Write(run.UsedPrompts, [prompts], JsonLines.Json);
+        if (recipe.Task is null)
+            YardstickPrompts.Record(run, recipe, data, prompts);
     }
 
     public static RunHistory After(RunFolder run, Recipe recipe) =>

@@ -21,7 +21,8 @@ internal sealed class RunFigures
         var line = Lineage.Find(run);
         var watch = new StageWatch(recipe, stage, [], line?.Kl);
         // The model may be that of an earlier step, or the control's.
-        var kept = HandedOverModel.StageOf(run, recipe) != stage ? -1
+        var hasFallenBack = File.Exists(run.Result) && HandedOverModel.StageOf(run, recipe) != stage;
+        var kept = hasFallenBack ? -1
             : File.Exists(run.Result) ? RunResult.Load(run.Result).Stages[^1].ModelStep
             : FinishedStages.Read(run, recipe)[^1].ModelStep;
         List<double> scores = [];
@@ -36,11 +37,13 @@ internal sealed class RunFigures
             if (row.Values.TryGetValue(KlControl.Score, out var score))
                 scores.Add(score);
         }
-        Kl = watch.Distance?.State;
+        // What a batch has measured at a temperature of its own does not hold at the line's.
+        var reached = watch.Distance?.State;
+        Kl = hasFallenBack || recipe.Continues?.Sampling is not null ? line?.Kl : reached;
         var labels = ProbeFile.Find(run.Path)?.Preference?.Pairs
             ?? (line?.Earlier[^1].Labels ?? 0) + new LabelBook(run).Pairs().Count();
         double? mean = scores.Count == 0 ? null : scores.TakeLast(StepsOfScore).Average();
-        _entry = new LineageRun(run.Name, run.Path, prompts, labels, mean, Kl?.Distance, []);
+        _entry = new LineageRun(run.Name, run.Path, prompts, labels, mean, reached?.Distance, []);
     }
 
     public KlState? Kl { get; }

@@ -1,5 +1,7 @@
 using SelfJudge.Abstractions;
 using SelfJudge.Modeling.Checkpoints;
+using SelfJudge.Modeling.Decoders;
+using SelfJudge.Modeling.Tensors;
 using SelfJudge.Preferences.Data;
 using SelfJudge.Preferences.Evaluation;
 using SelfJudge.Preferences.Methods;
@@ -28,7 +30,10 @@ internal sealed class Takeover(RunFolder folder, Recipe recipe)
             return;
         var earlier = run.LoadRecipe();
         foreach (var name in NeededModels())
-            CopyModel(SourceOf(name, run, earlier), folder.OutputOf(recipe, recipe.StageNamed(name)));
+            if (name == recipe.Continues!.Policy && HasRejectedItsFirstAdapter(run, earlier))
+                CopyEmptyAdapter(run, earlier, folder.OutputOf(recipe, recipe.StageNamed(name)));
+            else
+                CopyModel(SourceOf(name, run, earlier), folder.OutputOf(recipe, recipe.StageNamed(name)));
         if (recipe.ProbeReader is not null)
         {
             CopyProbe(run.Path);
@@ -40,6 +45,9 @@ internal sealed class Takeover(RunFolder folder, Recipe recipe)
                 : throw new RunFolderException($"this run needs the examples in {run.Examples}: put that file back"));
         if (recipe.Rules.InheritsHistory)
             Inheritance.After(run, earlier).Write(folder);
+        // Other graders may need columns that only this run's own data has.
+        if (recipe.CanBeRejected && !HasOtherGraders(earlier))
+            YardstickPrompts.After(run, earlier)?.Write(folder);
         var line = Lineage.Find(run);
         var figures = new RunFigures(run, earlier);
         var prompts = line?.Prompts ?? [.. RunResult.Load(run.Result).Examples.Select(example => example.Prompt)
@@ -47,6 +55,25 @@ internal sealed class Takeover(RunFolder folder, Recipe recipe)
             .Distinct().Take(ShownPrompts)];
         // Last, because it marks the takeover as complete.
         new Lineage(prompts, line?.Runs() ?? [figures.Entry([])], figures.Kl).Write(folder);
+    }
+
+    private bool HasOtherGraders(Recipe earlier) => recipe.Judge.Graders.Count > 0
+        && RecipeFile.RenderValue(recipe.Judge.Graders) != RecipeFile.RenderValue(earlier.Judge.Graders);
+
+    private static bool HasRejectedItsFirstAdapter(RunFolder run, Recipe earlier) =>
+        earlier is { CanBeRejected: true, Stages: [{ Adapter: not null, From: { } start }] }
+        && HandedOverModel.StageOf(run, earlier)?.Name == start;
+
+    // This run was planned to go on with an adapter, so it gets one that changes nothing yet.
+    private void CopyEmptyAdapter(RunFolder run, Recipe earlier, string target)
+    {
+        var stage = earlier.Stages[0];
+        var model = ModelFolder.ReadConfig(HandedOverModel.FolderOf(run, earlier));
+        var config = StageSpec.ToLora(stage.Adapter)!.For(model);
+        var weights = ParameterLayout.Of(model, config).Parameters
+            .Select(part => new NamedArray(part.Name, part.Shape, LoraAdapter.InitialValues(part, recipe.Seed)));
+        Directory.CreateDirectory(folder.Stages);
+        AdapterFolder.Write(target, config, folder.InStages(recipe.StageNamed(stage.From!)), [.. weights]);
     }
 
     private IEnumerable<string> NeededModels()

@@ -37,22 +37,34 @@ internal sealed class RunOutcome(Recipe recipe, RunFolder folder, IReadOnlyList<
     public TaskResult? OfTask { get; init; }
 
     /// <summary>Null if the win rates are to decide.</summary>
-    public HandoverResult? Chosen { get; init; }
+    public HandoverResult? Chosen { get; set; }
+
+    public YardstickResult? Yardstick { get; set; }
 
     /// <summary>Writes the answers, the report, and last the result, which marks the run as completed.</summary>
     public async Task Write(double seconds, SupervisedResult? supervised = null)
     {
         List<MetricsRow> metrics = [.. MetricsLog.Read(folder.Metrics)];
         var result = await Result(seconds, metrics) with { Supervised = supervised };
-        if (recipe.Control is not null)
-        {
-            result = result with { Handover = Chosen ?? new Handover(recipe, result, metrics).Decide() };
-            HandedOverModel.Write(folder, recipe, result.Handover.Model);
-        }
+        var chosen = Chosen ?? (recipe.Control is null ? null : new Handover(recipe, result, metrics).Decide());
+        result = result with { Handover = chosen, IsRejected = recipe.CanBeRejected && chosen is not null };
+        if (chosen is not null || recipe.CanBeRejected)
+            HandedOverModel.Write(folder, recipe, chosen?.Model ?? recipe.Stages[^1].Name);
+        if (result.IsRejected)
+            result = result with { Stages = [result.Stages[0] with { Output = folder.InStages(recipe.Stages[0]) }] };
         if (Answers.Count > 0)
             AtomicFolder.WriteFile(folder.Answers, string.Concat(Answers.Select(a => a.ToJson() + "\n")));
-        AtomicFolder.WriteFile(folder.Report, await HtmlReport.Render(result, metrics, [.. BracketLog.Read(folder)]));
-        AtomicFolder.WriteFile(folder.Result, result.ToJson());
+        await Conclude(folder, result);
+    }
+
+    /// <summary>Writes a result to every file that tells of it.</summary>
+    public static async Task Conclude(RunFolder run, RunResult result)
+    {
+        if (Lineage.Find(run) is { Own: { } own } line)
+            (line with { Own = own with { Yardstick = result.Yardstick, IsRejected = result.IsRejected } }).Write(run);
+        var report = await HtmlReport.Render(result, [.. MetricsLog.Read(run.Metrics)], [.. BracketLog.Read(run)]);
+        AtomicFolder.WriteFile(run.Report, report);
+        AtomicFolder.WriteFile(run.Result, result.ToJson());
     }
 
     // A stage that an earlier version finished has no count of pairs and no baseline.
@@ -102,6 +114,7 @@ internal sealed class RunOutcome(Recipe recipe, RunFolder folder, IReadOnlyList<
             Hosts = [.. HostLog.Read(folder)],
             Policies = Policies,
             Task = OfTask,
+            Yardstick = Yardstick,
             EvaluationJudge = EvaluationJudge,
             SelfRejection = SelfRejection,
             Triplets = triplets,
@@ -137,7 +150,9 @@ internal sealed class RunOutcome(Recipe recipe, RunFolder folder, IReadOnlyList<
         let kept = stages.FirstOrDefault(summary => summary.Name == stage.Name)?.ModelStep // a stage may have gone back
         let steps = metrics.FindAll(row => row.Stage == stage.Name && !(row.StageStep > kept + 1))
         where recipe.KlOf(stage) is { } target && (steps.Count > 0 || target == 0)
-        select $"{KlControl.After(stage, recipe.KlOf(stage)!.Value, steps).Outcome}.") is [_, ..] said ? said : null;
+        select recipe.Sampling.Temperature != recipe.UsualSampling.Temperature
+            ? "At this batch's temperature, its distance cannot be compared with the target."
+            : $"{KlControl.After(stage, recipe.KlOf(stage)!.Value, steps).Outcome}.") is [_, ..] said ? said : null;
 
     private JudgeCheckResult CheckOf(string stage, JudgeCheck check) =>
         new JudgeCheckResult

@@ -6,6 +6,7 @@ using SelfJudge.Preferences.Recipes;
 using SelfJudge.Preferences.Sampling;
 using SelfJudge.Preferences.Statistics;
 using SelfJudge.Preferences.Tasks;
+using SelfJudge.Runs.Logs;
 using SelfJudge.Runs.Reporting;
 using SelfJudge.Runs.Stages;
 
@@ -25,11 +26,11 @@ internal sealed class TaskCheck(Recipe recipe, ExampleData data, HeldOutAnswers 
     private const double HarmfulLoss = 0.05, HarmfulShare = 0.2;
     private const int FewestRows = 5;
 
-    private readonly List<TaskExample> _examples = data.HeldOut;
+    private readonly List<TaskExample> _examples = data.HeldOut[..after.Completions.Count];
 
     private bool IsText => recipe.Task!.Answers == AnswerKind.Text;
 
-    private string Measure => after.Grades is not null ? "grader" : IsText ? "chrF" : "accuracy";
+    public string Measure => after.Grades is not null ? "grader" : IsText ? "chrF" : "accuracy";
 
     private Estimate? Gain => field ??= _examples.Count < FewestRows ? null
         : Estimate.OfFew([.. ScoresOf(after).Zip(ScoresOf(before), (own, other) => own - other)]);
@@ -42,8 +43,13 @@ internal sealed class TaskCheck(Recipe recipe, ExampleData data, HeldOutAnswers 
         : new(control, $"The result is the {control} model, because self-play did harm: {harm}.",
             "Fill in more rows, or take a larger model.");
 
+    public List<MeasuredRow> Measured(Yardstick yardstick) =>
+        [.. yardstick.Rows.Zip(ScoresOf(before), ScoresOf(after))
+            .Select(row => new MeasuredRow(row.First, row.Second, row.Third))];
+
     public TaskResult Result(HandoverResult? chosen, int filled) => new(data.Learned.Count, _examples.Count, Measure,
-        _examples.Count == 0 ? [] : [Summary(before), Summary(after)], chosen?.Conclusion ?? Conclusion(), filled);
+        _examples.Count == 0 ? [] : [Summary(before), Summary(after)],
+        recipe.CanBeRejected ? Caution() : chosen?.Conclusion ?? Conclusion(), filled);
 
     private string? FindHarm()
     {
@@ -64,15 +70,16 @@ internal sealed class TaskCheck(Recipe recipe, ExampleData data, HeldOutAnswers 
             return $"With {Amounts.Count(_examples.Count, "held-out example")}, nothing can be said of the answers.";
         var other = EvaluationRecipe.Called(before.Model);
         var verdict = gain.Low > 0 ? "scores higher than" : gain.High < 0 ? "scores lower than" : "cannot be told from";
-        var compared = $"By {Measure}, {after.Model} {verdict} {other}.";
-        if (recipe.Continues is not null && FindHarm() is { } harm)
-            return $"{compared} It may have done harm, because {harm}: compare some answers before you replace "
-                + $"{other}.";
-        if (!IsText || after.Grades is not null)
-            return compared;
+        return $"By {Measure}, {after.Model} {verdict} {other}. {Caution()}".TrimEnd();
+    }
+
+    private string Caution()
+    {
+        if (!IsText || after.Grades is not null || Gain is null)
+            return "";
         return 2 * Summary(after).Faultless < _examples.Count
-            ? $"{compared} Most answers still seem to have faults, so do not use them unread."
-            : $"{compared} No figure here shows that answers are right: read some.";
+            ? "Most answers still seem to have faults, so do not use them unread."
+            : "No figure here shows that answers are right: read some.";
     }
 
     private List<double> ScoresOf(HeldOutAnswers answers) => answers.Grades

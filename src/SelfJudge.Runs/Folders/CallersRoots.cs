@@ -59,6 +59,9 @@ public sealed class CallersRoots(string runs, string models)
             Check("the template", file, [_runs, _models]);
     }
 
+    /// <exception cref="UnauthorizedAccessException">The folder of a run or a model lies elsewhere.</exception>
+    internal void CheckModel(string folder) => Check("the model", folder, [_runs, _models]);
+
     private static void Check(string what, string path, IReadOnlyList<string> roots)
     {
         var (seen, left) = (new HashSet<string>(StringComparer.Ordinal), new Stack<string>([path]));

@@ -6,19 +6,22 @@ using SelfJudge.Preferences.Recipes;
 
 namespace SelfJudge.Runs.Folders;
 
-/// <summary>Finds a run's resulting model: that of its last stage or, if the run has a control, the one that it chose.</summary>
+/// <summary>
+/// Finds a run's resulting model: that of its last stage or, if it may fall back on another, the one that it chose.
+/// </summary>
 public static class HandedOverModel
 {
     /// <summary>The stage that trained the model; null if the result is the model that the run started from.</summary>
     /// <exception cref="InvalidDataException">The run has not chosen yet, or its result is damaged.</exception>
     public static StageRecipe? StageOf(RunFolder run, Recipe recipe)
     {
-        if (recipe.Control is null)
+        if (recipe is { Control: null, CanBeRejected: false })
             return recipe.Stages[^1];
-        var chosen = File.Exists(run.Result) ? RunResult.Load(run.Result).Handover?.Model : null;
+        var chosen = !File.Exists(run.Result) ? null
+            : RunResult.Load(run.Result).Handover?.Model ?? (recipe.CanBeRejected ? recipe.Stages[^1].Name : null);
         if (chosen is null)
             throw new InvalidDataException($"run {run.Name} has no model yet, because it chooses one at its end: {WayOn(run)}");
-        return recipe.Stages.FirstOrDefault(s => s.Name == chosen);
+        return recipe.AllStages.FirstOrDefault(s => s.Name == chosen);
     }
 
     /// <summary>The model's folder, which may not exist yet.</summary>
@@ -37,9 +40,16 @@ public static class HandedOverModel
     internal static void Write(RunFolder run, Recipe recipe, string model)
     {
         string adapter = Path.Combine(run.Path, "adapter"), whole = Path.Combine(run.Path, "final");
+        var last = recipe.Stages[^1];
+        if (run.OutputOf(recipe, last) != run.InStages(last))
+        {
+            if (model == last.Name)
+                return;
+            Directory.Move(run.OutputOf(recipe, last), run.InStages(last));
+        }
         AtomicFolder.Delete(adapter);
         AtomicFolder.Delete(whole);
-        if (recipe.Stages.FirstOrDefault(s => s.Name == model) is not { } stage)
+        if (recipe.AllStages.FirstOrDefault(s => s.Name == model) is not { } stage)
             return;
         ModelContents.Copy(run.OutputOf(recipe, stage), recipe.AdapterOf(stage) is null ? whole : adapter);
     }

@@ -66,6 +66,9 @@ public sealed record RunFolder(string Path)
     /// <summary>What it has inherited from those runs.</summary>
     internal string History => In("history.json");
 
+    /// <summary>The held-out prompts of its line, with the answers before and after it.</summary>
+    internal string Yardstick => In("yardstick.json");
+
     /// <summary>What it has done with its own prompts, so that a later run need not read its data.</summary>
     internal string UsedPrompts => In("used-prompts.json");
 
@@ -93,8 +96,11 @@ public sealed record RunFolder(string Path)
     /// and chooses its result (<see cref="HandedOverModel"/>).
     /// </summary>
     public string OutputOf(Recipe recipe, StageRecipe stage) =>
-        !IsResult(recipe, stage) ? Within(Stages, stage.Name)
+        !IsResult(recipe, stage) || recipe.CanBeRejected && Directory.Exists(InStages(stage)) ? InStages(stage)
         : In(recipe.AdapterOf(stage) is null || HasAdapterAsFinal ? "final" : "adapter");
+
+    /// <summary>Where a model lies that is not the run's result, such as a rejected one.</summary>
+    internal string InStages(StageRecipe stage) => Within(Stages, stage.Name);
 
     // Runs of format 0 wrote an adapter that their last stage trained further into final/.
     private bool HasAdapterAsFinal => File.Exists(System.IO.Path.Combine(In("final"), "adapter_config.json"));

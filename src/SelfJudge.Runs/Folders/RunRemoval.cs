@@ -50,6 +50,9 @@ public sealed class RunRemoval
             Directory.Delete(_run.Path);
     }
 
+    /// <summary>Whether a model, named by its own folder or by its run's, would be gone.</summary>
+    internal bool Removes(string model) => IsRemoved(model) || IsRemoved(new RunFolder(model).Recipe);
+
     private string In(string name) => Path.Combine(_run.Path, name);
 
     private string[] WorkingFiles() => [_run.Checkpoints, In("exported"), _run.TensorBoard, _run.TripletJournal, _run.Triplets,
@@ -58,7 +61,7 @@ public sealed class RunRemoval
     // Recipe and marker come last, so that a removal that was stopped can be repeated.
     private string[] Results() => [_run.Stages, In("final"), In("adapter"), In("last-step.jsonl"), In("judged-pairs.jsonl"), _run.Metrics,
         _run.Interruptions, _run.Hosts, _run.StageResults, _run.Answers, _run.Brackets, _run.Data, _run.Report, _run.Result,
-        _run.Origin, _run.History, _run.UsedPrompts, _run.Examples, _run.Filled,
+        _run.Origin, _run.History, _run.UsedPrompts, _run.Examples, _run.Filled, _run.Yardstick,
         _run.BatchPrompts, _run.Tournaments, _run.Lineage, _run.ProbePairs, In("label-goals.jsonl"),
         In("label-fits.jsonl"), _run.Questions, _run.Labels, In(ProbeFile.Name), _run.DataReader, _run.Recipe, _run.Marker];
 

@@ -17,6 +17,15 @@ public sealed record Headline(string? Outcome, string? Judge, bool IsJudgeDoubtf
 
     public static Headline Of(RunResult result)
     {
+        var own = OfTraining(result);
+        var measured = result.Yardstick?.Describe();
+        string?[] parts = result.IsRejected ? [result.Handover!.Conclusion, result.Drift ?? measured]
+            : [measured, own.Outcome];
+        return own with { Outcome = string.Join(' ', parts).Trim() is [_, ..] outcome ? outcome : null };
+    }
+
+    private static Headline OfTraining(RunResult result)
+    {
         if (result.Task is { } task)
             return new($"{result.Drift} {task.Conclusion}".Trim(), null, false) { Remedy = result.Handover?.Remedy };
         if (result.Supervised is { } sft)

@@ -33,7 +33,8 @@ public sealed class FaithfulnessTests
     [InlineData("Nimbus is a pink rose. It grows to 600 cm and is not fragrant.", "missing: height")]
     [InlineData("Nimbus is a pink rose for pots. It grows to 60 cm and is not fragrant.", "not in the row: pots")]
     [InlineData("Nimbus is a pink rose with pink flowers. It grows to 60 cm and is not fragrant.", "repeated: pink")]
-    [InlineData("Nimbus is a rose of pink. It grows to 60 cm and is not fragrant.", "unusual wording: of pink")]
+    [InlineData("Nimbus is a rose of pink. It grows to 60 cm and is not fragrant.", "of pink")]
+    [InlineData("Nimbus is a pink rose. It grows to 60 cm and is, not fragrant.", "unusual wording: is ,")]
     [InlineData("Nimbus is a rose of 60 cm. It grows to pink and is not fragrant.", "wrong: colour")]
     [InlineData(Row, "copies the row")]
     public void A_faulty_text_loses_to_a_faithful_one_and_is_told_why(string text, string remark)

@@ -80,6 +80,29 @@ public sealed class StoredJobsTests : IDisposable
             """, storage)).Output.Trim();
     }
 
+    [Fact(Explicit = true)]
+    public async Task A_newer_silo_of_the_same_name_takes_over_and_a_batch_that_keeps_failing_says_why()
+    {
+        await using var redis = await Redis.Start(_folder);
+        var cluster = $"--cluster=redis://{redis.Address}/ours";
+        await using var first = await StartSilo(redis.Cluster("ours"));
+        var answers = await Succeed("results", await Submit(cluster), "--wait", "--out", "-", cluster);
+        await using var second = await StartSilo(redis.Cluster("ours"));
+
+        // The store seems well, and refuses only answers.
+        await redis.Send("acl", "setuser", "default", "resetkeys", "~ours/[^s]*", "~ours/state/[^r]*",
+            "~ours/state/run*",
+            "~ours/state/record/[^b]*", "%R~*");
+        var batch = await Submit(cluster);
+        await first.Process.Until(() =>
+            (first.Process.Output + second.Process.Output).Contains("keeps failing"), "a log");
+        Assert.Matches("p.txt is waiting for .*Redis", await Succeed("jobs", cluster));
+        await redis.Send("acl", "setuser", "default", "allkeys");
+
+        Assert.Equal(answers, await Succeed("results", batch, "--wait", "--out", "-", cluster));
+        Assert.NotEqual(0, await second.SampledTokens());
+    }
+
     private Task<Silo> StartSilo(string[] options) =>
         Silo.Announced(ConsoleProcess.Start(Programs.Silo, _folder.Path, options));
 

@@ -99,7 +99,7 @@ internal sealed record CalledFunction(string? Name = null, string? Arguments = n
 
 /// <summary>The answer to a chat, or one event of its stream.</summary>
 internal sealed record ChatCompletion(string Id, string Object, long Created, string Model, IReadOnlyList<ChatChoice> Choices,
-    Usage? Usage);
+    Usage? Usage, string? SystemFingerprint);
 
 /// <summary>One of the n answers.</summary>
 internal sealed record ChatChoice(int Index, ChatLogprobs? Logprobs, string? FinishReason)

@@ -75,7 +75,7 @@ internal static class ChatRoutes
 
         ChatCompletion Response(IReadOnlyList<ChatChoice> choices, Usage? counted) =>
             new($"chatcmpl-{call.Id}", isStream ? "chat.completion.chunk" : "chat.completion", call.Created, request.Model, choices,
-                counted);
+                counted, call.Run);
 
         ChatChoice Choice(ReplyPiece piece)
         {

@@ -31,7 +31,7 @@ internal sealed record CompletionRequest : SamplingRequest
 
 /// <summary>The continuations of all prompts, or one event of their stream.</summary>
 internal sealed record TextCompletion(string Id, string Object, long Created, string Model, IReadOnlyList<TextChoice> Choices,
-    Usage? Usage);
+    Usage? Usage, string? SystemFingerprint);
 
 /// <summary>A continuation.</summary>
 /// <param name="Index">The prompt's place times n, plus the place of the choice.</param>
@@ -102,6 +102,6 @@ internal static class CompletionRoutes
                 : null);
 
         TextCompletion Response(IReadOnlyList<TextChoice> made, Usage? counted) =>
-            new($"cmpl-{call.Id}", "text_completion", call.Created, request.Model, made, counted);
+            new($"cmpl-{call.Id}", "text_completion", call.Created, request.Model, made, counted, call.Run);
     }
 }

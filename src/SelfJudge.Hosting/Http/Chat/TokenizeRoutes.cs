@@ -38,7 +38,7 @@ internal static class TokenizeRoutes
         routes.Post<TokenizeRequest, TokenizeResponse>("/tokenize", "tokenize", "Turn a text or a dialogue into ids.", (call, request) =>
         {
             var client = call.Find(request.Model ?? routes.Models.Names.First()).Client;
-            var encoder = routes.Models.EncoderOf(client.Model, started);
+            var encoder = call.Version.Encoder(started);
             var ids = IdsOf(request, encoder, client);
             return call.Answer(new TokenizeResponse(ids.Length, encoder.MaxLength, ids));
         });

@@ -87,6 +87,9 @@ public sealed partial class PromptTimeline;
 /// <summary>The runs that a run continues.</summary>
 public sealed partial class LineageCard;
 
+/// <summary>The answers of several runs, side by side.</summary>
+public sealed partial class AnswersCompared;
+
 /// <summary>A batch: its progress, grains and answers.</summary>
 public sealed partial class BatchPage;
 

@@ -25,8 +25,20 @@ internal static class RecipeDifferences
     // Stages are known by their names. Any other list is one value.
     private static IEnumerable<(string Key, string Value)> Leaves(string key, YamlNode node) => node switch
     {
+        // These only repeat the earlier run's own settings.
+        _ when key is ".continues.stages" or ".continues.policy" or ".continues.sampling" => [],
         YamlMappingNode map => map.Children.SelectMany(entry => Leaves($"{key}.{entry.Key}", entry.Value)),
         YamlSequenceNode stages when key == ".stages" => stages.Children.SelectMany(stage => Leaves($"{key}.{stage["name"]}", stage)),
-        _ => [(key, $"{node}")],
+        _ => [(key, TextOf(node))],
+    };
+
+    private static string TextOf(YamlNode node) => node switch
+    {
+        YamlSequenceNode list =>
+            string.Join(list.Any(item => item is YamlMappingNode) ? "; " : ", ", list.Select(TextOf)),
+        YamlMappingNode map => string.Join(", ", from entry in map.Children
+                                                 where TextOf(entry.Value) != ""
+                                                 select $"{entry.Key}: {TextOf(entry.Value)}"),
+        _ => $"{node}",
     };
 }

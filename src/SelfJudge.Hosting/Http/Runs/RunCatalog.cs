@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using SelfJudge.Abstractions;
 using SelfJudge.Grains.Prompts;
+using SelfJudge.Grains.Serving;
 using SelfJudge.Runs.Folders;
 
 namespace SelfJudge.Hosting;
@@ -59,6 +60,8 @@ internal sealed class RunCatalog(Func<IEnumerable<RunFolder>> folders)
     /// <exception cref="KeyNotFoundException">There is no such batch.</exception>
     public async Task<BatchStatus> FindBatch(string id) =>
         (Grains is { } grains ? await grains.FindBatch(id) : null) ?? throw new NotFoundException($"there is no batch {id}");
+
+    public async Task<ServedName[]> Served() => Grains is null ? [] : await Grains.GetGrain<IServingGrain>(0).List();
 
     /// <summary>Null where there is no cluster.</summary>
     public async Task<ClusterView?> Look() => Monitor is not null ? await Monitor.Look()

@@ -13,6 +13,9 @@ namespace SelfJudge.Hosting;
 /// <param name="Recipe">Null where the folder cannot be read here.</param>
 internal sealed record RunEntry(RunStatus Status, string State, Recipe? Recipe, RunResult? Result)
 {
+    /// <summary>Null unless it has taken over an earlier run.</summary>
+    public Lineage? Line { get; init; }
+
     public RunFolder Folder => new(Status.Folder);
 
     public string Link => $"/runs/{Uri.EscapeDataString(Status.RunId)}";
@@ -47,7 +50,11 @@ internal sealed record RunEntry(RunStatus Status, string State, Recipe? Recipe, 
             if (recipe.Stages.FirstOrDefault(s => s.Name == last?.Stage) is { } stage)
                 status = status with { Stage = stage.Name, Step = last!.StageStep, StageSteps = stage.Steps, Metrics = last.Values };
             return new RunEntry(status, state ?? (result is not null ? "completed"
-                : RunHolder.Of(folder) is not { } holder ? "stopped" : holder.IsCluster ? "in a cluster" : "running"), recipe, result);
+                : RunHolder.Of(folder) is not { } holder ? "stopped" : holder.IsCluster ? "in a cluster" : "running"),
+                recipe, result)
+            {
+                Line = Lineage.Find(folder),
+            };
         }
         catch (Exception e) when (e is RecipeException or InvalidDataException or IOException or UnauthorizedAccessException
             or JsonException)

@@ -8,6 +8,7 @@ using SelfJudge.Abstractions;
 using SelfJudge.Answering;
 using SelfJudge.Grains.Runs;
 using SelfJudge.Hosting.Access;
+using SelfJudge.Hosting.Sessions;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Preferences.Serialization;
 using SelfJudge.Runs.Folders;
@@ -57,6 +58,8 @@ internal static partial class RunsEndpoint
                     if (found.IsLive)
                         throw new RunFolderException($"run {run} is under way: cancel it first");
                     var removal = new RunRemoval(found.Folder, keepsResult: verb == "prune");
+                    ServedRuns.CheckNotServed(found.Folder, removal.Removes,
+                        [.. await ServedRuns.Of([]), .. await runs.Served()]);
                     if (verb == "delete")
                         KeptLabels.Save(found.Folder);
                     removal.Remove();

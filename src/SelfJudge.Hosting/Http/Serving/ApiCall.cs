@@ -12,7 +12,15 @@ namespace SelfJudge.Hosting;
 /// <param name="telemetry">Null for a request of a batch.</param>
 /// <param name="cancellation">Set when the client leaves or the time is up.</param>
 internal sealed class ApiCall(HttpContext http, ServedModels models, RequestTelemetry? telemetry, CancellationToken cancellation)
+    : IDisposable
 {
+    private (ServedVersion Version, int? Samples)? _found;
+
+    /// <summary>What <see cref="Find"/> has found. A switch does not change it.</summary>
+    public ServedVersion Version => _found!.Value.Version;
+
+    public string? Run => Version.Model.Run;
+
     public CancellationToken Cancellation => cancellation;
 
     public string Id { get; } = $"{Guid.NewGuid():N}";
@@ -23,10 +31,14 @@ internal sealed class ApiCall(HttpContext http, ServedModels models, RequestTele
 
     public (ModelClient Client, int? Samples, int Usual) Find(string named)
     {
-        var (name, client, samples, usual) = models.Find(named);
-        telemetry?.Model = name;
-        return (client, samples, usual);
+        var (version, samples) = _found ??= models.Enter(named);
+        telemetry?.Model = version.Model.Name;
+        if (Run is not null)
+            http.Response.Headers["X-SelfJudge-Run"] = Uri.EscapeDataString(Run);
+        return (version.Client, samples, version.Model.Samples);
     }
+
+    public void Dispose() => _found?.Version.Leave();
 
     /// <summary>Counts the tokens of a request, for its client and for the metrics.</summary>
     /// <param name="prompts">The whole samples of each prompt, the losers of tournaments included.</param>

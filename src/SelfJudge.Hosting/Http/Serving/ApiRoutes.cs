@@ -32,9 +32,12 @@ internal sealed class ApiRoutes(WebApplication app, Func<HttpContext, AccessRole
         {
             using var telemetry = new RequestTelemetry(_instruments, operation, http.Request, _time);
             var began = _time.GetTimestamp();
-            await Guard(http, AccessRole.Submit, telemetry, () => Limit(http, async cancellation => await answer(
-                new ApiCall(http, _models, telemetry, cancellation) { Created = _time.GetUtcNow().ToUnixTimeSeconds() },
-                await RequestBody.Read<TRequest>(http, cancellation))));
+            await Guard(http, AccessRole.Submit, telemetry, () => Limit(http, async cancellation =>
+            {
+                var now = _time.GetUtcNow().ToUnixTimeSeconds();
+                using var call = new ApiCall(http, _models, telemetry, cancellation) { Created = now };
+                await answer(call, await RequestBody.Read<TRequest>(http, cancellation));
+            }));
             if (telemetry.Model is { } model)
                 _models.Record(model, _time.GetElapsedTime(began), telemetry.Error is not null, _time);
         })), summary).Accepts<TRequest>("application/json", "*/*");
@@ -71,6 +74,9 @@ internal sealed class ApiRoutes(WebApplication app, Func<HttpContext, AccessRole
                 throw new ApiException(StatusCodes.Status401Unauthorized, "the key is missing, wrong or not allowed to do this: send the "
                     + "header 'Authorization: Bearer KEY'", null, "invalid_api_key");
             await _models.Loaded.WaitAsync(_models.Options.RequestTimeout, _time, http.RequestAborted);
+            if (!_models.Names.Any())
+                throw new ApiException(StatusCodes.Status404NotFound,
+                    "no model is served here: add one with 'cluster serve NAME=RUN'", "model", "model_not_found");
             await answer();
         }
         catch (Exception e) when (http.IsLostConnection(e))

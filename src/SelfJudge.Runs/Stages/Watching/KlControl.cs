@@ -61,6 +61,7 @@ internal sealed class KlControl(StageRecipe stage, double target, bool isDamped 
             + (IsWithinBand ? "" : $": {Reason}");
 
     private string Reason => _distances.Count < stage.Steps ? "its model is that of an earlier step"
+        : Reached < 0 ? "a value below 0 is noise, or comes from a high temperature, so it calls for no higher rate"
         : Reached > target || _distances.Chunk(_window).Any(some => some.Average() > target)
             ? "its steps were too large to settle, so lower its learning_rate"
         : _spreads.TakeLast(_window).Contains(0) ? "its samples now get equal scores, so the judge has nothing more to teach"

@@ -15,13 +15,19 @@ internal sealed record JobRow(JobKind Kind, string Id, string Name, string Link,
     public Bar? WinRate { get; init; }
     public RunEntry? Run { get; init; }
 
+    /// <summary>The folder of the first run of its line; null if it is no run.</summary>
+    public string? Line { get; init; }
+
+    /// <summary>The names under which its model answers.</summary>
+    public IReadOnlyList<string> ServedAs { get; init; } = [];
+
     /// <summary>The route and the name of the one thing that is most likely to be done with it; null if there is none.</summary>
     public (string Post, string Name)? Action { get; init; }
 
     public string Group => State switch
     {
         "running" or "cancelling" or "waiting" or "serving" or "in a cluster" => Active,
-        "failed" or "damaged" or "doubtful" => NeedsYou,
+        "failed" or "damaged" or "doubtful" or "rejected" => NeedsYou,
         _ => Finished,
     };
 
@@ -31,20 +37,34 @@ internal sealed record JobRow(JobKind Kind, string Id, string Name, string Link,
         var stages = run.Recipe?.Stages ?? [];
         var model = run.Recipe?.Model.Path?.Split("/snapshots/")[0].Split('/')[^1] ?? "built-in";
         var left = run is { IsLive: true, Status.SecondsLeft: { } seconds } ? $" · {Amounts.Time(Math.Round(seconds))} left" : "";
-        return new JobRow(JobKind.Run, run.Status.RunId, run.Folder.Name, run.Link,
-            stages.Count == 0 ? "Run" : $"Run · {stages[^1].Spec.Name} · {model}", StateOf(run, headline), run.Began,
+        var batch = run.Recipe?.Batch;
+        var about = batch is not null ? $"Learning batch · {batch.Name}"
+            : stages.Count == 0 ? "Run" : $"Run · {stages[^1].Spec.Name} · {model}";
+        var row = new JobRow(batch is null ? JobKind.Run : JobKind.Batch, run.Status.RunId, run.Folder.Name, run.Link,
+            about, StateOf(run, headline), run.Began,
             [.. stages.Select((stage, place) => (ShareOf(run, place), Tones.Of(run.Recipe!, stage.Name)))],
             run.Result is { } result
-                ? $"{Amounts.Count(stages.Count, "stage")} in {Amounts.Time(result.TotalSeconds)}"
+                ? (batch is null ? Amounts.Count(stages.Count, "stage") : Amounts.Count(batch.Prompts, "prompt"))
+                    + $" in {Amounts.Time(result.TotalSeconds)}"
                 : run.Position + left)
         {
             Run = run,
+            Line = run.Line?.Earlier[0].Folder ?? run.Folder.Path,
             Result = run.Result is null ? $"No result{(run.IsLive ? " yet" : "")}" : "Not compared",
             Remark = run.Result is null ? run.Status.Message?.Split('\n')[0] : headline!.Outcome?.Split(": ")[0],
             WinRate = run.Final is { } policy ? new Bar(policy.Name, policy.WinRate, policy.WinRateCi95[0], policy.WinRateCi95[1],
                 Tones.Of(run.Recipe!, policy.Name)) : null,
             Action = ActionOf(run.Link, run.IsLive, canResume && run is { Result: null, Recipe: not null, Status.CanResume: true }
                 && run.State is not ("running" or "in a cluster")),
+        };
+        if (run.Result?.Yardstick is not { } measured)
+            return row;
+        var drifted = run.Result.Drift is null ? null : "drifted";
+        return row with
+        {
+            WinRate = null,
+            Result = $"Against {measured.Earlier}: {drifted ?? measured.Word}",
+            Remark = run.Result.Drift ?? $"{measured.Measure} {measured.ChangeText}",
         };
     }
 
@@ -73,6 +93,8 @@ internal sealed record JobRow(JobKind Kind, string Id, string Name, string Link,
     {
         if (run.Status.Waiting is not null)
             return "waiting";
+        if (run.Result is { IsRejected: true })
+            return "rejected";
         return headline is { IsJudgeDoubtful: true } ? "doubtful" : run.State;
     }
 

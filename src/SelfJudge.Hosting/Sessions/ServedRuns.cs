@@ -1,0 +1,58 @@
+using System.Text.Json;
+using SelfJudge.Abstractions;
+using SelfJudge.Answering.Models;
+using SelfJudge.Grains.Serving;
+using SelfJudge.Modeling.Files;
+using SelfJudge.Preferences.Data;
+using SelfJudge.Runs.Folders;
+
+namespace SelfJudge.Hosting.Sessions;
+
+/// <summary>Keeps users from removing a model that a cluster serves, or would serve at its next start.</summary>
+internal static class ServedRuns
+{
+    // The store has them too, but nobody can ask it while the cluster is down.
+    private static string LocalSwitches => Path.Combine(LocalCluster.Folder, "served.json");
+
+    public static void NoteLocal(ModelSwitch[] switches) =>
+        AtomicFolder.WriteFile(LocalSwitches, JsonSerializer.Serialize(switches));
+
+    /// <summary>What the local cluster serves, and those other clusters that answer.</summary>
+    public static async Task<List<ServedName>> Of(IEnumerable<ClusterAddress> clusters)
+    {
+        var served = Local().ToList();
+        foreach (var cluster in clusters)
+            try
+            {
+                await using var session = await Session.Connect(cluster);
+                served.AddRange(await session.Grains.GetGrain<IServingGrain>(0).List());
+            }
+            catch (Exception e) when (Failures.Explain(e) is not null)
+            {
+                // A cluster that is long gone must not keep a run on the disk.
+            }
+        return served;
+    }
+
+    /// <param name="isAffected">Whether a model's path is one that is about to go or change.</param>
+    /// <exception cref="RunFolderException">Such a model is served.</exception>
+    public static void CheckNotServed(RunFolder run, Func<string, bool> isAffected, IEnumerable<ServedName> served)
+    {
+        if (served.FirstOrDefault(model => isAffected(model.Model)) is { Name: var name })
+            throw new RunFolderException($"run {run.Name} is served as {name}: with its cluster up, first use "
+                + $"'cluster serve {name}=OTHER' or 'cluster serve --remove {name}'");
+    }
+
+    private static IEnumerable<ServedName> Local()
+    {
+        var kept = LocalCluster.Kept;
+        var switches = File.Exists(LocalSwitches)
+            ? JsonSerializer.Deserialize<ModelSwitch[]>(BusyFiles.ReadAllText(LocalSwitches))! : [];
+        foreach (var made in switches.Where(made => made.Model is not null))
+            yield return new(made.Name, made.Model!);
+        foreach (var option in kept.Options)
+            if (option.Split('=', 3) is ["--serve", var name, var model] && switches.All(made => made.Name != name))
+                yield return new(name, Path.Combine(kept.Directory, model) is var path && Path.Exists(path) ? path
+                    : Path.Combine(kept.Directory, RunNames.Root, model));
+    }
+}
