@@ -32,7 +32,7 @@ internal static class Serving
         using var http = new HttpClient { BaseAddress = server.Address, Timeout = Hang };
         var host = silo.Services.GetRequiredService<IModelHost>();
 
-        Task Direct(string model, int seed, int tokens) => host.SampleAsync(models.Find(model).Client.Model.Id,
+        Task Direct(string model, int seed, int tokens) => host.SampleAsync(models.Find(model).Version.Client.Model.Id,
             new SamplePrompt([1, 2, 3, 4], [(ulong)seed], new SamplingOptions { MaxNewTokens = tokens }), null, default);
         async Task Served(string model, int seed, int tokens, bool stream = false)
         {

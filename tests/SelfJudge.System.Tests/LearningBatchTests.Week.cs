@@ -8,14 +8,17 @@ namespace SelfJudge.SystemTests;
 // Each day is measured, a bad one is not handed on, and the served model follows.
 public sealed partial class LearningBatchTests
 {
-    private const string Rejected = "stages/Self-Judge/adapter_model.safetensors";
+    private const string Rejected = "stages/Graded/adapter_model.safetensors";
+
+    // At its usual temperature, the model's samples would all tie, and teach nothing.
+    private static readonly string[] Spoiled = ["--learning-rate=5", "--temperature=2"];
 
     [Fact(Explicit = true)]
     public async Task A_day_that_the_grader_finds_worse_is_not_handed_on_unless_its_user_wants_it()
     {
         await TrainByGrader();
         await Succeed(Day("run", "monday", "--temperature", "1.2", "--learning-rate", "1e-9"));
-        var said = await Succeed(Day("monday", "tuesday", "--learning-rate", "5"));
+        var said = await Succeed(Day("monday", "tuesday", Spoiled));
 
         Assert.Equal("no_clear_change", $"{Yardstick("monday")["verdict"]}");
         Assert.Equal($"{Yardstick("monday")["after"]}", $"{Yardstick("tuesday")["before"]}");
@@ -27,7 +30,7 @@ public sealed partial class LearningBatchTests
         await Succeed(Day("tuesday", "wednesday"));
         Assert.Equal("monday", $"{Yardstick("wednesday")["earlier"]}");
         Assert.Equal(Hashes("monday")[Weights], Hashes("wednesday")["stages/tuesday/adapter_model.safetensors"]);
-        Assert.DoesNotMatch(@"temperature: 1\.2|learning_rate: 5\n",
+        Assert.DoesNotMatch(@"temperature: (1\.2|2)|learning_rate: 5\n",
             File.ReadAllText(_folder["wednesday/recipe.yaml"]));
 
         await Succeed("runs", "accept", "tuesday");
@@ -50,8 +53,8 @@ public sealed partial class LearningBatchTests
         await Refused("is served as shop", "runs", "delete", "run");
         await Refused("shop stays as it is", "cluster", "serve", "shop=.");
 
-        await Succeed(Day("run", "monday", "--serve-as=shop", "--detach"));
-        await Succeed(Day("monday", "tuesday", "--serve-as=shop", "--detach", "--learning-rate=5"));
+        await Succeed(Day("run", "monday", "--serve-as=shop", "--detach", "--temperature=2"));
+        await Succeed(Day("monday", "tuesday", ["--serve-as=shop", "--detach", .. Spoiled]));
         await Succeed(Day("tuesday", "wednesday", "--serve-as=shop", "--detach"));
         var week = Succeed("results", "wednesday", "--wait", "--out", "answers.csv");
         HashSet<(string Run, string Text)> replies = [];
@@ -89,7 +92,7 @@ public sealed partial class LearningBatchTests
 
     private Task<string> TrainByGrader() =>
         Succeed(["align", "--model", TestData.Path("llama"), "--prompts", Stories(400), "--grader", "regex:^ ?[a-h]",
-            "--out", "run", .. SmallRun.Set("stages.0.steps=40", "stages.0.learning_rate=0.01", "evaluation.prompts=2",
+            "--out", "run", .. SmallRun.Set("stages.0.steps=8", "stages.0.learning_rate=0.01", "evaluation.prompts=2",
                 "sampling.max_new_tokens=4", "answer_tokens=4", "model.dialogue_template=plain",
                 "stages.0.stop_on_drift=false")]);
 

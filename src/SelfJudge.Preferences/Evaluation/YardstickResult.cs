@@ -28,6 +28,9 @@ public sealed record YardstickResult(string Measure, int Prompts, string Earlier
         _ => YardstickVerdict.NoClearChange,
     };
 
+    /// <summary>Names the line's best run if small losses have added up since; otherwise null.</summary>
+    public string? Decline { get; init; }
+
     internal bool IsByOwnJudge => Measure == OwnJudge;
 
     /// <summary>Shares are shown from 0 to 100.</summary>
@@ -52,7 +55,7 @@ public sealed record YardstickResult(string Measure, int Prompts, string Earlier
         var basis = $"on {Prompts} held-out prompts{(isFew ? ", too few to show a small change" : "")}";
         if (!IsByOwnJudge)
             return $"Against {Earlier}: {Word}. The {Measure} score went from {Text(Before.Score)} to "
-                + $"{Text(After.Score)}, or by {ChangeText}, {basis}.";
+                + $"{Text(After.Score)}, or by {ChangeText}, {basis}. {Decline}".TrimEnd();
         var (low, high) = (Math.Max(0, 0.5 + Change.Low), Math.Min(1, 0.5 + Change.High));
         return $"Against {Earlier}: {Word}, in the opinion of the judge that trained it. It wins {Text(After.Score)} % "
             + $"({Text(low)}–{Text(high)}) {basis}. Echoes went {Shares(scores => scores.Echoes)}, loops "

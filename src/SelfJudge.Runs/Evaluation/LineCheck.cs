@@ -46,8 +46,9 @@ internal sealed class LineCheck(RunFolder folder, Recipe recipe)
     public YardstickResult Compare(string measure, IReadOnlyList<MeasuredRow> rows)
     {
         var change = rows.Count == 0 ? new(0, 0, 0) : Estimate.OfFew([.. rows.Select(row => row.After - row.Before)]);
-        return new(measure, rows.Count, _line.LastSound().Name, ScoresOf(row => row.Before, row => row.Before!),
-            ScoresOf(row => row.After, row => row.After!), change);
+        var result = new YardstickResult(measure, rows.Count, _line.LastSound().Name,
+            ScoresOf(row => row.Before, row => row.Before!), ScoresOf(row => row.After, row => row.After!), change);
+        return result with { Decline = DeclineTo(result) };
 
         YardstickScores ScoresOf(Func<MeasuredRow, double> score, Func<YardstickRow, Completion> answer) => new(
             rows.Select(score).DefaultIfEmpty().Average(),
@@ -63,7 +64,25 @@ internal sealed class LineCheck(RunFolder folder, Recipe recipe)
     public HandoverResult? Reject(YardstickResult? measured) => FindHarm(measured) is not { } harm ? null
         : new(recipe.Continues!.Policy,
             $"{folder.Name} is rejected: {harm}. It hands on the model of {_line.LastSound().Name}.",
-            $"{(recipe.Batch is null ? "" : "Check this batch's answers. ")}'runs accept' takes its weights anyway.");
+            Remedy());
+
+    private string Remedy() => _watch switch
+    {
+        { Drift: not null, SelectedStep: 0 } => "Try a lower learning rate.",
+        { Drift: not null } => $"'runs accept' takes its weights of step {_watch.SelectedStep} anyway.",
+        _ => $"{(recipe.Batch is null ? "" : "Check this batch's answers. ")}'runs accept' takes its weights anyway.",
+    };
+
+    // The best of many scores is partly luck, so the gap must exceed a whole interval, and it rejects nothing.
+    private string? DeclineTo(YardstickResult own)
+    {
+        var best = _line.Earlier.Select(run => run.Yardstick)
+            .Where(other => other is { IsByOwnJudge: false, Prompts: > 0 } && other.Measure == own.Measure)
+            .MaxBy(other => other!.Before.Score);
+        var isLower = best?.Before.Score - own.After.Score > own.Change.High - own.Change.Low;
+        return isLower && best!.Earlier != own.Earlier && own.Verdict == YardstickVerdict.NoClearChange
+            ? $"The line has declined since {best.Earlier}, which scored {own.Text(best.Before.Score)}." : null;
+    }
 
     private string? FindHarm(YardstickResult? measured)
     {

@@ -6,7 +6,6 @@ using Orleans.Providers;
 using Orleans.Storage;
 using SelfJudge.Hosting.Clustering;
 using SelfJudge.SystemTests.Processes;
-using SelfJudge.Tests.Shared;
 
 namespace SelfJudge.Hosting.Tests.Stores;
 
