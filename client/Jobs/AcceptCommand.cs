@@ -1,6 +1,7 @@
 using System.CommandLine;
 using SelfJudge.Abstractions;
 using SelfJudge.Answering.Models;
+using SelfJudge.Hosting.Clustering;
 using SelfJudge.Hosting.Sessions;
 using SelfJudge.Runs.Evaluation;
 
@@ -17,7 +18,7 @@ internal static class AcceptCommand
         {
             var run = RunNames.Find(parse.GetValue(named)!);
             // A silo that restarts would otherwise serve another model than the rest.
-            var served = await ServedRuns.Of(StoredRunStates.ClustersOf([run], null));
+            var served = await StoredRunStates.Served(StoredRunStates.ClustersOf([run], null));
             ServedRuns.CheckNotServed(run, model => RunId.RealPath(model) == RunId.RealPath(run.Path), served);
             await LineCheck.Accept(run);
             Console.WriteLine($"{run.Name} now hands on its own weights; runs that have begun keep theirs");

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using SelfJudge.Answering.Models;
 using SelfJudge.Client.SharedOptions;
+using SelfJudge.Hosting.Clustering;
 using SelfJudge.Hosting.Sessions;
 using SelfJudge.Runs.Folders;
 using SelfJudge.Runs.Teaching;
@@ -30,7 +31,7 @@ internal static class RemoveCommands
             var folders = parse.GetValue(runs)!.Select(RunNames.Find).DistinctBy(run => run.Id).ToList();
             var removals = folders.ConvertAll(run => new RunRemoval(run, keepsResult));
             var clusters = keepsResult ? [] : StoredRunStates.ClustersOf(folders, cluster.Named(parse));
-            var served = await ServedRuns.Of(clusters);
+            var served = await StoredRunStates.Served(clusters);
             foreach (var (run, removal) in folders.Zip(removals))
                 ServedRuns.CheckNotServed(run, removal.Removes, served);
             if (!parse.GetValue(dryRun) && !keepsResult)

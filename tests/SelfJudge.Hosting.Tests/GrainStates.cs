@@ -24,8 +24,6 @@ internal static class GrainStates
         await Assert.ThrowsAsync<InconsistentStateException>(() =>
             storage.WriteStateAsync("run", Grain, new GrainState<TrainerState>(At(4))));
         await Assert.ThrowsAsync<InconsistentStateException>(() => storage.ClearStateAsync("run", Grain, theirs));
-        await Assert.ThrowsAsync<InconsistentStateException>(() =>
-            storage.ClearStateAsync("run", Grain, new GrainState<TrainerState>(At(4))));
         await storage.ReadStateAsync("run", Grain, theirs);
         Assert.Equal(2, theirs.State!.Epoch);
 
@@ -36,6 +34,12 @@ internal static class GrainStates
         await storage.WriteStateAsync("run", Grain, mine);
         await storage.ReadStateAsync("run", Grain, theirs);
         Assert.Equal(5, theirs.State!.Epoch);
+
+        // Orleans' providers differ on clearing a state that was not read. None may report success and leave it.
+        var refusal = await Record.ExceptionAsync(() =>
+            storage.ClearStateAsync("run", Grain, new GrainState<TrainerState>(At(6))));
+        await storage.ReadStateAsync("run", Grain, theirs);
+        Assert.Equal(refusal is InconsistentStateException, theirs.RecordExists);
     }
 
     private static TrainerState At(long epoch) => new() { Epoch = epoch };

@@ -3,6 +3,8 @@ using SelfJudge.Abstractions;
 using SelfJudge.Answering;
 using SelfJudge.CommandLine;
 using SelfJudge.Grains.Runs;
+using SelfJudge.Grains.Serving;
+using SelfJudge.Hosting.Clustering;
 using SelfJudge.Modeling.Files;
 using SelfJudge.Runs.Folders;
 
@@ -66,6 +68,23 @@ internal static class StoredRunStates
     public static IEnumerable<ClusterAddress> ClustersOf(IEnumerable<RunFolder> runs, ClusterAddress? named) =>
         runs.Select(Remembered).Prepend(named).OfType<ClusterAddress>().DistinctBy(cluster => $"{cluster}")
             .Where(cluster => !cluster.IsLocal);
+
+    /// <summary>What the local cluster serves, and those other clusters that answer.</summary>
+    public static async Task<List<ServedName>> Served(IEnumerable<ClusterAddress> clusters)
+    {
+        var served = ServedRuns.Local().ToList();
+        foreach (var cluster in clusters)
+            try
+            {
+                await using var session = await Session.Connect(cluster);
+                served.AddRange(await session.Grains.GetGrain<IServingGrain>(0).List());
+            }
+            catch (Exception e) when (Failures.Explain(e) is not null)
+            {
+                // One that is long gone serves nothing.
+            }
+        return served;
+    }
 
     private static string AddressOf(RunFolder run) => Path.Combine(Addresses, run.Id);
 

@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Hosting;
 using SelfJudge.Answering;
 using SelfJudge.Grains.Serving;
-using SelfJudge.Hosting.Sessions;
+using SelfJudge.Hosting.Clustering;
 
 namespace SelfJudge.Hosting.Switching;
 

@@ -71,7 +71,9 @@ public sealed record StageRecipe
     public int Samples { get; init; } = 2;
 
     [Setting("Let a prompt's samples share a beginning, so that only their endings compete. The first is sampled whole. The others "
-        + "continue from a random place within this share of it; 0 samples all independently.", AtLeast = 0, AtMost = 1)]
+        + "continue from a random place within this share of it; 0 samples all independently. With "
+        + "sampling.greedy_first, each changes one token at its own place, and is then greedy.", AtLeast = 0,
+        AtMost = 1)]
     public double Branch { get; init; }
 
     [Setting("Examples that each step learns again, so that the model keeps their manner.", AtLeast = 0, AtMost = 1024)]

@@ -92,7 +92,7 @@ public sealed class ToolCallTests(ToolCallTests.Served served) : IClassFixture<T
     {
         using var models = new ServedModels(new([ServingSilo.Llama]));
         await models.Open(Silo.Server.Grains);
-        var client = models.Find("llama").Client;
+        var client = models.Find("llama").Version.Client;
         var request = client.Request(new(null, "the"), 1, 1, new() { Temperature = 0 }) with
         {
             Spelled = ["<s>"],

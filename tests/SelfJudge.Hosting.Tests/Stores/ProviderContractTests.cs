@@ -1,8 +1,8 @@
 using System.Net;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using Orleans.GrainDirectory;
 using Orleans.Messaging;
-using Orleans.Storage;
 using SelfJudge.Grains.Training;
 using SelfJudge.Hosting.Clustering;
 using StackExchange.Redis;
@@ -25,9 +25,8 @@ public sealed class ProviderContractTests : IAsyncDisposable
     {
         await _store.Start(kind);
         await GrainStates.AssertKept(StoreOfSilo.StorageOf(await _store.Silo()));
-        var theirs = new GrainState<TrainerState>();
-        await StoreOfSilo.StorageOf(await _store.Silo("theirs")).ReadStateAsync("run", Grain, theirs);
-        Assert.False(theirs.RecordExists);
+        // It begins with a first write, which would be refused if the clusters shared that state.
+        await GrainStates.AssertKept(StoreOfSilo.StorageOf(await _store.Silo("theirs")));
     }
 
     [Theory(Explicit = true), InlineData("redis", Ours), InlineData("redis", OfOrleans), InlineData("postgres", Ours)]

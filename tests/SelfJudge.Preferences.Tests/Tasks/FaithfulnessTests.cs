@@ -33,7 +33,7 @@ public sealed class FaithfulnessTests
     [InlineData("Nimbus is a pink rose. It grows to 600 cm and is not fragrant.", "missing: height")]
     [InlineData("Nimbus is a pink rose for pots. It grows to 60 cm and is not fragrant.", "not in the row: pots")]
     [InlineData("Nimbus is a pink rose with pink flowers. It grows to 60 cm and is not fragrant.", "repeated: pink")]
-    [InlineData("Nimbus is a rose of pink. It grows to 60 cm and is not fragrant.", "of pink")]
+    [InlineData("Nimbus is a rose of pink. It grows to 60 cm and is not fragrant.", "unusual wording: pink .")]
     [InlineData("Nimbus is a pink rose. It grows to 60 cm and is, not fragrant.", "unusual wording: is ,")]
     [InlineData("Nimbus is a rose of 60 cm. It grows to pink and is not fragrant.", "wrong: colour")]
     [InlineData(Row, "copies the row")]

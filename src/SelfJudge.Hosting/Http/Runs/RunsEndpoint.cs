@@ -8,7 +8,7 @@ using SelfJudge.Abstractions;
 using SelfJudge.Answering;
 using SelfJudge.Grains.Runs;
 using SelfJudge.Hosting.Access;
-using SelfJudge.Hosting.Sessions;
+using SelfJudge.Hosting.Clustering;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Preferences.Serialization;
 using SelfJudge.Runs.Folders;
@@ -59,7 +59,7 @@ internal static partial class RunsEndpoint
                         throw new RunFolderException($"run {run} is under way: cancel it first");
                     var removal = new RunRemoval(found.Folder, keepsResult: verb == "prune");
                     ServedRuns.CheckNotServed(found.Folder, removal.Removes,
-                        [.. await ServedRuns.Of([]), .. await runs.Served()]);
+                        [.. ServedRuns.Local(), .. await runs.Served()]);
                     if (verb == "delete")
                         KeptLabels.Save(found.Folder);
                     removal.Remove();

@@ -6,7 +6,7 @@ using SelfJudge.Modeling.Files;
 using SelfJudge.Preferences.Data;
 using SelfJudge.Runs.Folders;
 
-namespace SelfJudge.Hosting.Sessions;
+namespace SelfJudge.Hosting.Clustering;
 
 /// <summary>Keeps users from removing a model that a cluster serves, or would serve at its next start.</summary>
 internal static class ServedRuns
@@ -17,23 +17,6 @@ internal static class ServedRuns
     public static void NoteLocal(ModelSwitch[] switches) =>
         AtomicFolder.WriteFile(LocalSwitches, JsonSerializer.Serialize(switches));
 
-    /// <summary>What the local cluster serves, and those other clusters that answer.</summary>
-    public static async Task<List<ServedName>> Of(IEnumerable<ClusterAddress> clusters)
-    {
-        var served = Local().ToList();
-        foreach (var cluster in clusters)
-            try
-            {
-                await using var session = await Session.Connect(cluster);
-                served.AddRange(await session.Grains.GetGrain<IServingGrain>(0).List());
-            }
-            catch (Exception e) when (Failures.Explain(e) is not null)
-            {
-                // A cluster that is long gone must not keep a run on the disk.
-            }
-        return served;
-    }
-
     /// <param name="isAffected">Whether a model's path is one that is about to go or change.</param>
     /// <exception cref="RunFolderException">Such a model is served.</exception>
     public static void CheckNotServed(RunFolder run, Func<string, bool> isAffected, IEnumerable<ServedName> served)
@@ -43,7 +26,7 @@ internal static class ServedRuns
                 + $"'cluster serve {name}=OTHER' or 'cluster serve --remove {name}'");
     }
 
-    private static IEnumerable<ServedName> Local()
+    public static IEnumerable<ServedName> Local()
     {
         var kept = LocalCluster.Kept;
         var switches = File.Exists(LocalSwitches)
