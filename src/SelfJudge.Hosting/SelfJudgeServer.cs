@@ -131,7 +131,7 @@ public sealed class SelfJudgeServer : IAsyncDisposable
         });
         builder.Services.AddOwnMetrics(RunInstruments.MeterName, RequestInstruments.Name, "Microsoft.Orleans");
         if (served is not null)
-            {
+        {
             builder.Services.AddServedModels(served);
             builder.Services.AddSingleton(s => ActivatorUtilities.CreateInstance<ServingWatch>(s, options.IsSupervised))
                 .AddHostedService(s => s.GetRequiredService<ServingWatch>());

@@ -79,7 +79,7 @@ internal sealed class HostPool(IGrainFactory grains, IReadOnlyList<ModelReferenc
                 && TimeProvider.System.GetElapsedTime(since ??= TimeProvider.System.GetTimestamp()) < Patience)
             {
                 Retries.Failed(e);
-                await Task.Delay(Pause, cancellation);
+                await Task.Delay(Retries.Reason is null ? Pause : LookPeriod, cancellation);
             }
         }
 

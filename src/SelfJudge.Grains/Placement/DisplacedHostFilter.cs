@@ -16,8 +16,8 @@ internal sealed class DisplacedHostFilter(IServiceProvider services, ILocalSiloD
         if (context.Grain is not Grain grain || !ModelHostSilo.IsDisplaced(silo.SiloAddress, Membership.CurrentSnapshot)
             || !grain.GetType().IsDefined(typeof(OnModelHostAttribute), inherit: false))
             return context.Invoke();
-        var reason = $"a newer silo has taken the place of {silo.Name}";
-        context.TargetContext.Deactivate(new(DeactivationReasonCode.ApplicationRequested, reason));
-        throw new SiloUnavailableException(reason);
+        // If it only ended, callers that remember this silo would activate it here again.
+        context.TargetContext.Migrate([]);
+        throw new SiloUnavailableException($"a newer silo has taken the place of {silo.Name}");
     }
 }

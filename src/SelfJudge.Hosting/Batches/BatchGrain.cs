@@ -106,11 +106,15 @@ internal sealed partial class BatchGrain([PersistentState("batch")] IPersistentS
     {
         var done = _execution?.Progress.Done ?? Batch.Done;
         var found = new List<StoredLines>();
+        var began = time.GetTimestamp();
         for (var characters = 0; found.Count < most && characters < MessageCharacters; characters += found[^1].Lines[0].Length)
         {
             if (await records.Read(Id, from + found.Count) is not { } result)
                 break;
             found.Add(result);
+            // A store in trouble can be so slow that the caller would give up.
+            if (time.GetElapsedTime(began) > LongestSearch)
+                break;
         }
         if (found.Count > 0 || most <= 0 || from < 0 || from >= done || _isDeleted)
             return [.. found];

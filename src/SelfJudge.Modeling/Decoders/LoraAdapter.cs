@@ -121,7 +121,7 @@ public sealed class LoraAdapter : IDisposable
         var adapter = new LoraAdapter(model, config.For(model), device);
         using var scope = Ops.Scope();
         foreach (var p in adapter.Buffer.Layout.Parameters.Where(p => p.Role == ParameterRole.AdapterDown))
-        Ops.CopyInto(adapter.Buffer.View(p.Name), Ops.FromArray(InitialValues(p, seed), device, p.Shape));
+            Ops.CopyInto(adapter.Buffer.View(p.Name), Ops.FromArray(InitialValues(p, seed), device, p.Shape));
         return adapter;
     }
 

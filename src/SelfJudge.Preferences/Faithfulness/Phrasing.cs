@@ -70,7 +70,7 @@ internal sealed record Phrasing(Dictionary<string, int> Phrases, string[] OpenCo
         var spaced = $". {string.Join(' ', Tokens(text.Text))} ";
         var cells = text.Record.Cells.Where(cell => open.Contains(cell.Column));
         foreach (var cell in cells.OrderByDescending(cell => cell.Value.Length))
-            {
+        {
             var value = string.Join(' ', Tokens(cell.Value));
             spaced = spaced.Replace($" {value} ", $" [{cell.Column.Replace(' ', '_')}] ");
         }
