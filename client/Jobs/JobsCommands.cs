@@ -25,8 +25,8 @@ internal static class JobsCommands
             var rows = called is null ? [] : await RowsOf(called);
             foreach (var run in await RunList.OfThisMachine(except: rows.Select(row => row.Id)))
                 rows.Add(new JobRow(run.Id, JobKind.Run, run.Row.Run, run.Row.State,
-                    run.Row.Steps > 0 ? $"{run.Row.Stage} {run.Row.Step}/{run.Row.Steps}"
-                        : "", Folder: run.Row.Folder));
+                    run.Row.Steps > 0 ? $"{run.Row.Stage} {run.Row.Step}/{run.Row.Steps}" : "",
+                    Folder: run.Row.Folder));
             rows = [.. rows.Select(WithFolder).OrderBy(row => row.Kind == JobKind.Served).ThenBy(row => !row.IsActive)
                 .ThenByDescending(row => row.Began)];
             if (parse.GetValue(json))
@@ -100,8 +100,8 @@ internal static class JobsCommands
     [
         row.Kind == JobKind.Batch ? row.Id : row.Name,
         row.Batch is null ? $"{row.Kind}".ToLowerInvariant() : "batch", row.Batch ?? row.Name,
-        row.IsRejected ? "rejected" : row.IsWaiting || row.State.StartsWith("waiting", StringComparison.Ordinal)
-            ? "waiting"
+        row.IsRejected ? "rejected"
+            : row.IsWaiting || row.State.StartsWith("waiting", StringComparison.Ordinal) ? "waiting"
             : row.State.StartsWith(RunSummary.InCluster, StringComparison.Ordinal) ? "no answer" : row.State,
         row.Progress, row.Began?.ToLocalTime() is not { } began ? "" : began.Date == DateTime.Today ? $"{began:HH:mm}" : $"{began:MM-dd}",
     ];

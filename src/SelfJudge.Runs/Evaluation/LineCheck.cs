@@ -76,10 +76,11 @@ internal sealed class LineCheck(RunFolder folder, Recipe recipe)
     // The best of many scores is partly luck, so the gap must exceed a whole interval, and it rejects nothing.
     private string? DeclineTo(YardstickResult own)
     {
-        var best = _line.Earlier.Select(run => run.Yardstick)
-            .Where(other => other is { IsByOwnJudge: false, Prompts: > 0 } && other.Measure == own.Measure)
-            .MaxBy(other => other!.Before.Score);
-        var isLower = best?.Before.Score - own.After.Score > own.Change.High - own.Change.Low;
+        var earlier = _line.Earlier.Select(run => run.Yardstick).OfType<YardstickResult>()
+            .Where(other => other is { IsByOwnJudge: false, Prompts: > 0 } && other.Measure == own.Measure).ToList();
+        var best = earlier.MaxBy(other => other.Before.Score);
+        var usualWidth = earlier.Append(own).Average(run => run.Change.High - run.Change.Low);
+        var isLower = best?.Before.Score - own.After.Score > usualWidth;
         return isLower && best!.Earlier != own.Earlier && own.Verdict == YardstickVerdict.NoClearChange
             ? $"The line has declined since {best.Earlier}, which scored {own.Text(best.Before.Score)}." : null;
     }

@@ -55,7 +55,9 @@ public sealed class LineCheckTests : IDisposable
     {
         var earlier = Check().Compare("grader", Rows(Higher, Lower)) with { Earlier = "sunday" };
         Assert.Contains("since sunday", Check(earlier: earlier).Compare("grader", Rows(Lower, Lower)).Describe());
-        Assert.Null(Check(earlier: earlier).Compare("grader", Rows(Higher, Higher)).Decline);
+        // A run that changes no answer has an interval without width.
+        var nearly = Array.ConvertAll(Higher, score => score - 0.1);
+        Assert.Null(Check(earlier: earlier).Compare("grader", Rows(nearly, nearly)).Decline);
     }
 
     private static List<MeasuredRow> Rows(double[] before, double[] after, string answer = "Hello.")
