@@ -89,8 +89,10 @@ internal sealed class LineCheck(RunFolder folder, Recipe recipe)
     {
         if (_watch.Drift is not null)
             return "its samples have drifted";
+        // A run that is its line's first to leave the reference begins at 0.
+        var start = recipe.Stages[^1].From == recipe.Continues!.Policy && _line.Kl is null ? 0 : _line.Kl?.Distance;
         if (_target is { } target && _watch.Distance!.Reached is { } reached
-            && reached > RunawayFactor * Math.Max(target, _line.Kl?.Distance ?? reached) + RunawayNats)
+            && reached > RunawayFactor * Math.Max(target, start ?? reached) + RunawayNats)
             return $"it has drifted to a distance of {reached:0} nats, for a target of {target}";
         if (measured is null || StepsBackOnPurpose)
             return null;

@@ -75,6 +75,9 @@ internal sealed class TaskCheck(Recipe recipe, ExampleData data, HeldOutAnswers 
 
     private string Caution()
     {
+        // These signs are too weak to reject a continued run.
+        if (recipe.Continues is not null && FindHarm() is { } harm)
+            return $"It may have done harm, because {harm}: compare some answers.";
         if (!IsText || after.Grades is not null || Gain is null)
             return "";
         return 2 * Summary(after).Faultless < _examples.Count
