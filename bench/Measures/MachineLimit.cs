@@ -20,7 +20,7 @@ internal static class MachineLimit
     public static Task<double> Measure(ModelHost host) => host.RunExclusive("machine's limit", () =>
     {
         using var workers = new WorkerPool(host.Workers);
-        var chains = Vector512.IsHardwareAccelerated ? 12 : 6; // more than latency times units, fewer than registers
+        var chains = Simd.IsWide ? 12 : 6; // more than latency times units, fewer than registers
         var flops = 2.0 * workers.Count * Steps * chains * Vector512<float>.Count;
         return Enumerable.Range(0, Repetitions).Max(_ =>
         {
@@ -45,7 +45,7 @@ internal static class MachineLimit
             d = Vector512.FusedMultiplyAdd(d, half, one);
             e = Vector512.FusedMultiplyAdd(e, half, one);
             f = Vector512.FusedMultiplyAdd(f, half, one);
-            if (!Vector512.IsHardwareAccelerated)
+            if (!Simd.IsWide)
                 continue;
             g = Vector512.FusedMultiplyAdd(g, half, one);
             h = Vector512.FusedMultiplyAdd(h, half, one);

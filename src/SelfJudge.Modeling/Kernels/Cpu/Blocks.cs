@@ -19,7 +19,7 @@ internal static unsafe class Blocks
     public static void Multiply(float* a0, float* a1, float* a2, float* a3, int k, float* b, int bStride, int n, float* c, int cStride)
     {
         var j = 0;
-        if (Vector512.IsHardwareAccelerated) // else the sums would not fit into the registers
+        if (Simd.IsWide) // else the sums would not fit into the registers
             for (; j <= n - 2 * Columns; j += 2 * Columns)
                 MultiplyWide(a0, a1, a2, a3, k, b + j, bStride, c + j, cStride);
         for (; j <= n - Columns; j += Columns)

@@ -121,7 +121,7 @@ internal sealed unsafe class QuantizedMatrix
     }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private static Vector512<float> LookUp(Vector512<float> levels, Vector512<int> codes) => Vector512.IsHardwareAccelerated
+    private static Vector512<float> LookUp(Vector512<float> levels, Vector512<int> codes) => Simd.IsWide
         ? Vector512.Shuffle(levels, codes) : Vector512.Create(LookUp(levels, codes.GetLower()), LookUp(levels, codes.GetUpper()));
 
     // A shuffle gives 0 for an index outside its vector.

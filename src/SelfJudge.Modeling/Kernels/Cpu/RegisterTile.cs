@@ -36,11 +36,11 @@ internal static unsafe partial class RegisterTile
 
     // 8 × 3 sums, three vectors of b and one of a fill 28 of 32 registers of 512 bits. With registers of 256 bits a vector
     // takes two: 6 × 1 sums, one vector of b and one of a fill 15 of 16.
-    public static int MaxRows => Vector512.IsHardwareAccelerated ? 8 : 6;
-    public static int MaxStrips => Vector512.IsHardwareAccelerated || !Fma.IsSupported ? 3 : 1;
+    public static int MaxRows => Simd.IsWide ? 8 : 6;
+    public static int MaxStrips => Simd.IsWide || !Fma.IsSupported ? 3 : 1;
 
     /// <summary>Steps of depth between two turns of the prefetcher: about 100 cycles.</summary>
-    public static int Chunk => Vector512.IsHardwareAccelerated ? 8 : 16;
+    public static int Chunk => Simd.IsWide ? 8 : 16;
 
     private static readonly delegate*<TileOperands*, void>[] Tiles =
     [
@@ -73,7 +73,7 @@ internal static unsafe partial class RegisterTile
     {
         if (!Fma.IsSupported) // Arm, and x64 before AVX2
             MultiplyByQuads(rows, strips, operands);
-        else if (!Vector512.IsHardwareAccelerated)
+        else if (!Simd.IsWide)
             (operands->IsNarrow ? NarrowAvx2Tiles : Avx2Tiles)[rows - 1](operands);
         else
             (operands->IsNarrow ? NarrowTiles : Tiles)[(rows - 1) * 3 + strips - 1](operands);

@@ -15,6 +15,12 @@ internal static unsafe class Simd
     public const int Width = 8; // Vector256<float>.Count
     public const int Lanes = 16; // Vector512<float>.Count
 
+    /// <summary>
+    /// Whether the processor has registers of 512 bits. On Skylake and Cascade Lake the runtime advises against them,
+    /// because they lower the clock, but matrix products gain far more than they lose.
+    /// </summary>
+    public static bool IsWide => Avx512F.IsSupported;
+
     public static int RoundUp(int n, int multiple) => (n + multiple - 1) / multiple * multiple;
 
     public static int RoundDown(int n, int multiple) => n / multiple * multiple;
