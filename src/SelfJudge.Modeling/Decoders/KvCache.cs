@@ -65,12 +65,9 @@ public sealed class KvCache(DecoderConfig config, Device device, IKernels kernel
 
     public void GiveBack(int slot)
     {
-        foreach (var block in _slots[slot].Blocks)
-            if (--_users[block] == 0)
-                _freeBlocks.Enqueue(block, block);
+        Truncate(slot, 0);
         if (_states.Remove(slot, out var state))
             state.Dispose();
-        _slots[slot] = ([], 0);
         _freeSlots.Push(slot);
     }
 
@@ -108,6 +105,16 @@ public sealed class KvCache(DecoderConfig config, Device device, IKernels kernel
         config.Recurrent is null ? 0 : (int)Math.Ceiling((double)RecurrentState.BytesOf(config) / BytesOf(config, 1, BlockTokens));
 
     internal RecurrentState StateOf(int slot) => _states.TryGetValue(slot, out var state) ? state : _states[slot] = new RecurrentState();
+
+    /// <summary>Keeps only a slot's first tokens. A recurrent state cannot be taken back, and stays as it is.</summary>
+    internal void Truncate(int slot, int length)
+    {
+        var blocks = _slots[slot].Blocks;
+        foreach (var block in blocks.AsSpan(BlocksFor(length)))
+            if (--_users[block] == 0)
+                _freeBlocks.Enqueue(block, block);
+        _slots[slot] = (blocks[..BlocksFor(length)], length);
+    }
 
     /// <summary>Makes a slot longer, and returns its blocks in order.</summary>
     internal int[] Extend(int slot, int tokens)

@@ -1,6 +1,7 @@
 using SelfJudge.Modeling.Decoders;
 using SelfJudge.Modeling.Sampling;
 using SelfJudge.Modeling.Tokenizers;
+using SelfJudge.Preferences.Tasks;
 
 namespace SelfJudge.Modeling.Hosting;
 
@@ -43,6 +44,7 @@ internal sealed class HostedModel : IDisposable
     private readonly SharedWeights _weights;
     private readonly LoraAdapter? _adapter;
     private long _version;
+    private NgramDrafts? _drafts;
 
     public HostedModel(string id, SharedWeights weights, LoraAdapter? adapter, DecoderModel model, PromptEncoder encoder, int workers,
         Func<DecoderModel, Lane> newLane, DecoderModel? inference = null)
@@ -105,7 +107,8 @@ internal sealed class HostedModel : IDisposable
     public bool IsGenerating => OwnLanes.Any(l => !l.IsEmpty) || _weights.Lane?.Holds(Model) == true;
 
     /// <summary>What its jobs sample from now.</summary>
-    public JobPolicy Policy => new(Inference, Id, Version, MaxActiveSequences) { IsLearning = IsLearning };
+    public JobPolicy Policy =>
+        new(Inference, Id, Version, MaxActiveSequences) { IsLearning = IsLearning, Drafts = _drafts };
 
     /// <summary>The lanes in which one worker generates with it.</summary>
     public IEnumerable<Lane> LanesOf(int worker) =>
@@ -128,6 +131,17 @@ internal sealed class HostedModel : IDisposable
         MaxActiveSequences = maxActiveSequences ?? int.MaxValue;
         if (maxLength < Encoder.MaxLength)
             Encoder = new PromptEncoder(Encoder.Tokenizer, Encoder.Dialogue, maxLength.Value);
+        return this;
+    }
+
+    /// <summary>Lets it draft its answers, if it has a task with examples.</summary>
+    public HostedModel Drafting(TaskCard? task)
+    {
+        foreach (var (input, answer) in task?.Examples ?? [])
+        {
+            _drafts ??= new();
+            _drafts.Learn(Encoder.Tokenizer.Encode(input), [.. Encoder.Tokenizer.Encode(answer), Encoder.EosToken]);
+        }
         return this;
     }
 

@@ -61,8 +61,10 @@ internal sealed class ModelStore(ModelHostOptions options, HostDevice device, Ti
     /// <summary>Loads a model under an id, or does nothing where the id is loaded already.</summary>
     public void Load(string id, ModelSource source)
     {
-        if (!_models.ContainsKey(id))
-            _models[id] = Read(id, source).Within(source.MaxLength, source.MaxActiveSequences);
+        if (_models.ContainsKey(id))
+            return;
+        var task = source.Folder is null ? null : TaskFile.Find(source.Folder);
+        _models[id] = Read(id, source).Within(source.MaxLength, source.MaxActiveSequences).Drafting(task);
     }
 
     /// <summary>Frees a model, if it is there. Weights that another stands on stay.</summary>

@@ -25,7 +25,9 @@ internal static class GradeTokens
             rows.AddRange([own[^1], own[^1], .. Enumerable.Range(first, count).Select(t => own[t - 1])]);
             targets.AddRange([prompt.Yes, prompt.No, .. prompt.Ids[prompt.Scored]]);
         }
-        var logProbs = TokenLogProbs.Forward(model, model.Hidden(packed), [.. rows], [.. targets]);
+        var distinct = DistinctTargets.Of([.. rows], [.. targets]);
+        var logProbs =
+            distinct.Spread(TokenLogProbs.Forward(model, model.Hidden(packed), distinct.Rows, distinct.Targets));
         return [.. starts.Zip([.. starts.Skip(1), rows.Count], (start, end) =>
             new GradeReading((double)logProbs[start] - logProbs[start + 1], logProbs[(start + 2)..end].Sum(p => (double)p)))];
     }

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using SelfJudge.Modeling.Decoders;
 using SelfJudge.Preferences.Randomness;
 using SelfJudge.Preferences.Sampling;
@@ -24,6 +25,16 @@ internal sealed class ActiveSample(GenerationJob job, int index, DecoderConfig c
     public ITokenChooser? Chooser { get; } = job.Request.ChooserOf?.Invoke(index);
 
     public bool IsDone { get; set; }
+
+    /// <summary>
+    /// Samples that have drawn the same tokens so far. They use its logits, and their slots stay empty.
+    /// </summary>
+    public ActiveSample[] Followers { get; set; } = [];
+
+    public bool IsFollower { get; set; }
+
+    /// <summary>The tokens that it has drawn.</summary>
+    public ReadOnlySpan<int> Answer => CollectionsMarshal.AsSpan(_ids);
 
     /// <summary>Whether it has ended with a result, and was not abandoned.</summary>
     public bool IsComplete { get; private set; }

@@ -39,6 +39,9 @@ internal sealed record JobPolicy(DecoderModel Model, string Id = "", long Versio
 {
     /// <summary>Whether its samples are for an update.</summary>
     public bool IsLearning { get; init; }
+
+    /// <summary>What guesses its next tokens; null unless it has learned a task.</summary>
+    public NgramDrafts? Drafts { get; init; }
 }
 
 /// <summary>The request to sample one prompt, and its results.</summary>

@@ -7,12 +7,18 @@ using static TorchSharp.torch;
 
 namespace SelfJudge.Modeling.Sampling;
 
-/// <summary>Decodes one token at a time through the model's kernels and a cache of blocks, and draws on the host.</summary>
+/// <summary>
+/// Decodes through the model's kernels and a cache of blocks, and draws on the host. A prompt's samples share a row
+/// while they are equal, and spare rows check drafts. Neither changes a bit of any sample.
+/// </summary>
 /// <param name="prefixes">Gives the cache in which sequences outlive their samples; null if there is none.</param>
 internal sealed class PagedDecoder(DecoderModel model, Func<PrefixCache?>? prefixes = null) : IBatchDecoder
 {
     // Less than this is not worth keeping.
     private const int FewestKept = CachedLayer.BlockTokens;
+
+    // Up to this many rows, a pass mostly waits for the weights. A larger batch gains nothing from drafts.
+    private const int CheapRows = 8;
 
     private readonly KvCache _cache = new(model.Config, model.Weights.Buffer.Flat.device, model.Kernels);
     private readonly int _stateBlocks = KvCache.StateBlocks(model.Config);
@@ -26,6 +32,9 @@ internal sealed class PagedDecoder(DecoderModel model, Func<PrefixCache?>? prefi
     public long ExpectedBlocks { get => _cache.ExpectedBlocks; set => _cache.ExpectedBlocks = value - StateBlocks; }
 
     public CacheNeed Need { get; private set; }
+
+    /// <summary>How many rows its steps have computed.</summary>
+    public long Rows { get; private set; }
 
     private long StateBlocks => (long)_stateBlocks * _reservations.Count;
 
@@ -58,12 +67,7 @@ internal sealed class PagedDecoder(DecoderModel model, Func<PrefixCache?>? prefi
     {
         List<ActiveSample> firsts = [.. prompts.Select(samples => samples[0])];
         var hidden = Recorder.Hidden(firsts, batch, [.. firsts.Select(sample => sample.Slot)], rows);
-        foreach (var samples in prompts)
-        {
-            Keep(samples[0]);
-            if (_cache.Length(samples[0].Slot) == samples[0].Length)
-                _cache.Fork(samples[0].Slot, Array.ConvertAll(samples[1..], sample => sample.Slot));
-        }
+        firsts.ForEach(Keep);
         return hidden;
     }
 
@@ -71,31 +75,45 @@ internal sealed class PagedDecoder(DecoderModel model, Func<PrefixCache?>? prefi
     {
         var values = Ops.Floats(Ops.ToHost(logits));
         for (var i = 0; i < prompts.Count; i++)
+        {
             foreach (var sample in prompts[i])
             {
                 Draw(sample, values, i);
                 Recorder.Drawn(sample, logits, i);
             }
+            Separate(prompts[i]);
+        }
     }
 
     public int Extend(IReadOnlyList<ActiveSample> samples, int most)
     {
-        int[] tokens = new int[samples.Count], slots = new int[samples.Count], held = new int[samples.Count];
-        for (var i = 0; i < samples.Count; i++)
-            (tokens[i], slots[i], held[i]) = (samples[i].Last, samples[i].Slot, samples[i].Length - 1);
+        var leaders = samples.Where(static sample => !sample.IsFollower).ToArray();
+        var batch = NextBatch(leaders);
+        Rows += batch.Tokens.Length;
         using var scope = Ops.Scope();
-        var logits = model.Logits(Recorder.Hidden(samples, PackedBatch.Next(tokens, held), slots));
+        var logits = model.Logits(Recorder.Hidden(leaders, batch, Array.ConvertAll(leaders, sample => sample.Slot)));
         var values = Ops.Floats(Ops.ToHost(logits));
-        for (var i = 0; i < samples.Count; i++)
+        for (var i = 0; i < leaders.Length; i++)
         {
-            Draw(samples[i], values, i);
-            Recorder.Drawn(samples[i], logits, i);
+            var leader = leaders[i];
+            var row = batch.Offsets[i];
+            Draw(leader, values, row);
+            Recorder.Drawn(leader, logits, row);
+            DrawFollowers(leader, values, row);
+            // A drafted token's row is right only if that token has just been drawn.
+            while (++row < batch.Offsets[i + 1] && !leader.IsDone && leader.Last == batch.Tokens[row])
+                Draw(leader, values, row);
+            if (row < batch.Offsets[i + 1])
+                _cache.Truncate(leader.Slot, batch.Positions[row]);
         }
         return 1;
     }
 
     public void Release(ActiveSample sample)
     {
+        // The speed of other requests must not tell what a request with a salt has written.
+        if (sample is { IsComplete: true, Request.Salt: [] })
+            sample.Job.Policy.Drafts?.Learn(sample.Request.Prompt, sample.Answer);
         // A reply is read again, by its judge or in the next turn of its chat. Training's samples are read by other models.
         if (sample is { Count: > 1, Request.Watcher: not null } && DecodesAsItReads(sample.Length))
             Keep(sample);
@@ -106,6 +124,56 @@ internal sealed class PagedDecoder(DecoderModel model, Func<PrefixCache?>? prefi
     }
 
     public void Dispose() => _cache.Dispose();
+
+    private PackedBatch NextBatch(ActiveSample[] leaders)
+    {
+        var held = Array.ConvertAll(leaders, sample => sample.Length - 1);
+        var spare = CheapRows / leaders.Length - 1;
+        if (spare < 1 || leaders[0].Job.Policy.Drafts is null || model.Config.Recurrent is not null)
+            return PackedBatch.Next(Array.ConvertAll(leaders, sample => sample.Last), held);
+        return PackedBatch.Of([.. leaders.Select(sample => DraftOf(sample, spare).Prepend(sample.Last).ToArray())],
+            held);
+    }
+
+    private IEnumerable<int> DraftOf(ActiveSample sample, int most)
+    {
+        if (NeedsOwnRow(sample) || sample.Followers.Length > 0 || !DecodesAsItReads(sample.Length + most))
+            return [];
+        var room = Math.Min(most, sample.Limit - sample.Length - 1);
+        var draft = sample.Job.Policy.Drafts?.Draft(sample.Request.Prompt, sample.Answer, room) ?? [];
+        return draft.TakeWhile(token => !model.Config.EosTokenIds.Contains(token));
+    }
+
+    private void DrawFollowers(ActiveSample leader, ReadOnlySpan<float> logits, int row)
+    {
+        var staysTogether = true;
+        foreach (var follower in leader.Followers)
+        {
+            Draw(follower, logits, row);
+            staysTogether &= follower.Last == leader.Last && !follower.IsDone && !leader.IsDone;
+        }
+        if (!staysTogether)
+            Separate([leader, .. leader.Followers]);
+    }
+
+    // Groups samples that were equal before their last token. Each new group gets a fork of the first one's slot.
+    private void Separate(ActiveSample[] samples)
+    {
+        List<int> slots = [];
+        foreach (var equal in samples.GroupBy(s => (s.Last, Alone: s.IsDone || NeedsOwnRow(s) ? s : null)))
+        {
+            var leader = equal.First();
+            leader.Followers = [.. equal.Skip(1)];
+            foreach (var sample in equal)
+                sample.IsFollower = sample != leader;
+            slots.Add(leader.Slot);
+        }
+        if (slots.Count > 1)
+            _cache.Fork(slots[0], [.. slots.Skip(1)]);
+    }
+
+    // On a GPU other rows change the last bits, and a trace is recorded row by row.
+    private bool NeedsOwnRow(ActiveSample sample) => model.Kernels.AreForGpu || Recorder.Records(sample);
 
     private void Keep(ActiveSample sample)
     {

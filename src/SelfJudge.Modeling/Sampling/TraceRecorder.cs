@@ -24,6 +24,8 @@ internal sealed class TraceRecorder(DecoderModel model, KvCache cache)
             _open[sample] = (layout, [.. prompt]);
     }
 
+    public bool Records(ActiveSample sample) => _open.ContainsKey(sample);
+
     /// <summary>Hidden states of a batch that continues the slots of these samples.</summary>
     public Tensor Hidden(IReadOnlyList<ActiveSample> samples, PackedBatch batch, int[] slots, int[]? rows = null) =>
         _open.Count == 0 ? model.Hidden(batch, cache, slots, rows)

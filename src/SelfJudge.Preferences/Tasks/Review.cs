@@ -28,7 +28,7 @@ internal sealed record Review(int Doubt, string? Check, string[] Columns)
         var faults = card.Judge.FaultsOf(answer.Input, answer.Text, isCutOff: false);
         var alarms = Alarms(card, answer).ToList();
         var odds = OddsOf(card, answer, faults) + OddsOfAlarm * alarms.Count;
-        var doubt = (int)Math.Round(100 * odds / (1 + odds));
+        var doubt = DoubtOf(odds);
         if (doubt < WorthChecking)
             return new(doubt, null, []);
         // The costliest faults explain the doubt, even if the judge is not certain of them.
@@ -41,12 +41,21 @@ internal sealed record Review(int Doubt, string? Check, string[] Columns)
         return new(doubt, check ?? "the model is unsure", [.. columns.Select(fault => fault.Subject).Distinct()]);
     }
 
+    /// <summary>The doubt that another answer could remove. It leaves out what is wrong with the input.</summary>
+    public static int DoubtOf(FaithfulnessScore judge, TaskAnswer answer) =>
+        DoubtOf(OddsOf(judge, answer, judge.FaultsOf(answer.Input, answer.Text, answer.IsCutOff)));
+
+    private static int DoubtOf(double odds) => (int)Math.Round(100 * odds / (1 + odds));
+
+    private static double OddsOf(FaithfulnessScore judge, TaskAnswer answer, List<Fault> faults) =>
+        -judge.GradeOf(faults, Math.Min(0, answer.LogProb) / Math.Max(1, answer.Tokens)).Values[0] / DoubtfulCost;
+
     private static double OddsOf(TaskCard card, TaskAnswer answer, List<Fault> faults)
     {
+        if (card.Judge.Habits is not null)
+            return OddsOf(card.Judge, answer, faults);
         var nats = Math.Max(0, -answer.LogProb);
         var ofToken = nats / Math.Max(1, answer.Tokens);
-        if (card.Judge.Habits is not null)
-            return -card.Judge.GradeOf(faults, -ofToken).Values[0] / DoubtfulCost;
         // The root spreads out the many answers that are nearly certain.
         return card.Task.Answers == AnswerKind.Text ? ofToken / DoubtfulNatsOfToken : Math.Sqrt(nats / DoubtfulNats);
     }

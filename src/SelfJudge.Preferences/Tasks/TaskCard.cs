@@ -23,9 +23,17 @@ internal sealed record TaskCard(TaskRecipe Task, SamplingOptions Sampling, Faith
     [JsonIgnore]
     public int Samples => Judge.Habits is null ? 1 : UsualSamples;
 
+    /// <summary>By default, a batch plays a tournament only if the first answer has at least this doubt.</summary>
+    public int TournamentDoubt { get; init; } = Review.WorthChecking;
+
+    /// <summary>Some of the examples, from which a host drafts answers. They change only its speed.</summary>
+    public IReadOnlyList<DraftExample> Examples { get; init; } = [];
+
     /// <exception cref="JsonException">The text is no card.</exception>
     public static TaskCard FromJson(string json) =>
         JsonSerializer.Deserialize<TaskCard>(json, Json) ?? throw new JsonException("it is empty");
 
     public string ToJson() => JsonSerializer.Serialize(this, Json);
 }
+
+internal sealed record DraftExample(string Input, string Answer);

@@ -20,7 +20,7 @@ internal sealed record TaskExample(IReadOnlyList<Turn> Prompt, string Answer, st
 /// <summary>The data of a task: examples, of which some are held out, and prompts for self-play.</summary>
 internal sealed class ExampleData : TrainingData
 {
-    private const int MostHeldOut = 200;
+    private const int MostHeldOut = 200, MostForDrafts = 64;
 
     // A run that learns corrections repeats this many earlier examples, or as many as there are new ones.
     private const int RepeatedInSelfPlay = 32, RepeatedInSft = 400;
@@ -110,7 +110,11 @@ internal sealed class ExampleData : TrainingData
         return new(recipe.Task, recipe.Answering, new(recipe.Judge.Faithfulness, habits),
             kind == AnswerKind.Label ? [.. examples.Select(example => example.Answer).Distinct()] : null,
             kind == AnswerKind.Json ? AnswerShapes.SchemaOf(learned.Select(example => example.Answer)) : null,
-            FamiliarInputs.Fit(examples.Select(example => example.Prompt[^1].Content)));
+            FamiliarInputs.Fit(examples.Select(example => example.Prompt[^1].Content)))
+        {
+            Examples =
+                [.. learned.TakeLast(MostForDrafts).Select(e => new DraftExample(e.Prompt[^1].Content, e.Answer))],
+        };
     }
 
     /// <summary>Records that differ only in case and blanks are equal.</summary>
