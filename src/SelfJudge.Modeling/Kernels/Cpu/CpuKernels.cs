@@ -71,8 +71,13 @@ public sealed unsafe partial class CpuKernels : IKernels
         return dX;
     }
 
-    public void AddTimes(Tensor target, Tensor x, WeightMatrix matrix, float scale) =>
-        AddProduct(target, MatrixView.Of(x), MatrixView.Of(matrix.Weight).Transposed, scale);
+    public void AddTimes(Tensor target, Tensor x, WeightMatrix matrix, float scale)
+    {
+        if (matrix.Prepared is PackedMatrix packed)
+            MatrixProduct.Multiply(MatrixView.Of(x), packed, MatrixView.Of(target), scale, MatrixView.Of(target));
+        else
+            AddProduct(target, MatrixView.Of(x), MatrixView.Of(matrix.Weight).Transposed, scale);
+    }
 
     public void AddTimesBackward(Tensor dX, Tensor dY, WeightMatrix matrix, float scale) =>
         AddProduct(dX, MatrixView.Of(dY), MatrixView.Of(matrix.Weight), scale);
