@@ -44,7 +44,8 @@ internal sealed class SubmissionView(Submission submission, string? file, string
         var answers = submission.Rows.Count(row => row.IsAsked);
         var hasOtherErrors = submission.Rows.Any(row => row.Error is not (null or PreferenceFiles.EmptyPrompt));
         var empty = submission.Rows.Count(row => row.Error is not null);
-        Say($"{Counted(answers, "answer")} by tournament{(file is null ? "" : $" in {file}")}"
+        Say(Counted(answers, "answer") + (submission.PlaysEveryRow ? " by tournament" : "")
+            + (file is null ? "" : $" in {file}")
             + (answers + empty < _count ? $", {Counted(_count - answers - empty, "filled cell")} kept" : "")
             + (empty > 0 ? $", and {Counted(empty, "row")} {(hasOtherErrors ? "with an error" : "without a prompt")}"
             : "")

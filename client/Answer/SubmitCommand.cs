@@ -10,6 +10,7 @@ using SelfJudge.Client.Train;
 using SelfJudge.CommandLine;
 using SelfJudge.Hosting;
 using SelfJudge.Hosting.Sessions;
+using SelfJudge.Preferences.Faithfulness;
 using SelfJudge.Preferences.Recipes;
 
 namespace SelfJudge.Client.Answer;
@@ -25,8 +26,9 @@ internal sealed class SubmitCommand
 
     private readonly Option<ColumnPaths?> _columns = CommonOptions.Columns();
     private readonly Option<bool> _short = CommonOptions.Short();
-    private readonly Option<int> _samples = CommonOptions.Samples("Completions per prompt. With --learn or a model "
-        + "taught by examples, as in its run.", 16);
+    private readonly Option<int> _samples =
+        CommonOptions.Samples("Completions per prompt. With --learn, as in its run. "
+        + "A model taught by examples draws five where its first is doubtful.", 16);
     private readonly Option<string?> _model =
         new("--model") { Description = "A run, a model folder or an adapter folder. The default is the newest completed run." };
     private readonly Option<string?> _output = new("--out")
@@ -179,8 +181,11 @@ internal sealed class SubmitCommand
             .Thinking(ThinkingOption.Of(parse));
         model = _probe.Resolve(parse).AppliedTo(_steering.Configured(parse, model).GradedBy(graders), parse.GetValue(_samples) > 1);
         var stop = parse.GetValue(_stop) ?? [];
+        var playsOnlyInDoubt = parse.GetResult(_samples) is { Implicit: true }
+            && model.Weights() is FaithfulnessScore { Habits: not null };
         return model with
         {
+            TournamentDoubt = playsOnlyInDoubt ? model.Card?.TournamentDoubt : null,
             Sampling = _sampling.Resolve(parse, model.Sampling),
             Prior = _prior.Resolve(parse, model),
             Steering = _steering.Resolve(parse, model),

@@ -99,6 +99,10 @@ public sealed record PromptRequest
 
     [Id(24)]
     internal IReadOnlyList<string>? Stop { get; init; }
+
+    /// <summary>If set, a first sample with less doubt is the answer, and no others are drawn.</summary>
+    [Id(25)]
+    internal int? TournamentDoubt { get; init; }
 }
 
 /// <summary>How a stage judges or rewards a prompt's completions in training.</summary>

@@ -68,6 +68,26 @@ public sealed partial class ExampleTests : IAsyncDisposable
     public Task Wrong_input_is_refused_before_there_is_a_run(string message, params string[] options) =>
         Refused(message, [.. Align("new"), "--data", "plants.csv", .. options]);
 
+    [Fact(Explicit = true)]
+    public async Task Only_doubtful_rows_get_the_tournament_that_samples_would_give_to_all()
+    {
+        await Succeed(Fill("shop"));
+        string[] submit = ["submit", "plants.csv", "--model", "shop/adapter", "--out"];
+        // All of this model's answers are doubtful, until its threshold is raised.
+        await Succeed([.. submit, "doubted.jsonl"]);
+        var card = JsonNode.Parse(File.ReadAllText(_folder["shop/adapter/task.json"]))!;
+        card["tournament_doubt"] = 101;
+        _folder.Write("shop/adapter/task.json", card.ToJsonString());
+        await Succeed([.. submit, "trusted.jsonl"]);
+        await Succeed([.. submit, "all.jsonl", "--samples", "5"]);
+
+        Assert.Equal(Cells("all.jsonl", "completions"), Cells("doubted.jsonl", "completions"));
+        Assert.Equal(Cells("all.jsonl", "matches"), Cells("doubted.jsonl", "matches"));
+        Assert.Equal(Rows("all.jsonl")[80..].Select(row => $"{row["completions"]![0]}"),
+            Rows("trusted.jsonl")[80..].Select(row => $"{Assert.Single(row["completions"]!.AsArray())}"));
+        await Refused("name another file", [.. submit, "trusted.jsonl", "--samples", "5"]);
+    }
+
     [Fact]
     public Task Too_few_examples_are_refused()
     {

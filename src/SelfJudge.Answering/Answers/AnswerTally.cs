@@ -20,6 +20,9 @@ internal sealed class AnswerTally
 
     public int Prompts { get; set; }
 
+    /// <summary>Prompts with a single completion.</summary>
+    public int Unplayed { get; set; }
+
     /// <summary>Winners that never left their thoughts.</summary>
     public int Unfinished { get; set; }
 
@@ -57,6 +60,7 @@ internal sealed class AnswerTally
         if (result.Completions.Count == 0)
             return;
         Prompts++;
+        Unplayed += result.Completions.Count == 1 ? 1 : 0;
         Unfinished += result.Response == "" ? 1 : 0;
         CutOff += result.Completions[result.Winner].Finish == FinishReason.Length ? 1 : 0;
         WinnerTokens += result.Completions[result.Winner].Tokens;
@@ -102,6 +106,8 @@ internal sealed class AnswerTally
         yield return $"mean length: {WinnerTokens / Prompts:0.0} tokens of winners, {MeanTokens / Prompts:0.0} of all completions";
         if (ThoughtMarks.Unfinished(Unfinished, Prompts) is { } unfinished)
             yield return unfinished;
+        if (Unplayed > 0 && Unplayed < Prompts)
+            yield return $"tournaments: for {Prompts - Unplayed} of {Prompts} rows, whose first answer was doubtful";
         if (CutOff > Unfinished)
             yield return $"cut off: {CutOff} of {Prompts} answers; 'submit --max-new-tokens' allows longer ones";
         if (Scored > 0)

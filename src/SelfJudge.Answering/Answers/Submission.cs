@@ -29,6 +29,8 @@ internal sealed class Submission(IReadOnlyList<IReadOnlyList<Turn>> prompts, Sub
     /// <summary>Whether graders choose among several samples.</summary>
     public bool IsGraded => model.Graders is not null && samples > 1;
 
+    public bool PlaysEveryRow => model.TournamentDoubt is null;
+
     /// <summary>The same prompts with what their file says of them; empty if there is no file.</summary>
     public IReadOnlyList<BatchPrompt> Rows { get; init; } = [];
 

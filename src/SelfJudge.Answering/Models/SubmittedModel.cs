@@ -56,6 +56,9 @@ internal sealed record SubmittedModel(string Name, IReadOnlyList<ModelReference>
     /// <summary>The job that it has learned from examples; null if there is none.</summary>
     public TaskCard? Card { get; init; }
 
+    /// <summary>The doubt from which a batch's row gets a tournament; null if every row does.</summary>
+    public int? TournamentDoubt { get; init; }
+
     /// <summary>The system message of all its examples, if it has no task that would add it.</summary>
     [JsonIgnore]
     public string? TaughtSystem { get; init; }

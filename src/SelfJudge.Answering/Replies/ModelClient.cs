@@ -130,6 +130,7 @@ internal sealed class ModelClient(IGrainFactory grains, SubmittedModel model, bo
             Scoring = new Scoring(Scorer.None) { Weights = probe },
             Steering = ReplySteering.For(model.Card, model.Steering),
             Stop = [.. model.Stop],
+            TournamentDoubt = model.TournamentDoubt,
         }, cancellation);
 
     /// <summary>Plays the tournament of a dialogue's whole samples, with the likelihood prior of the model's run.</summary>

@@ -191,7 +191,7 @@ public sealed partial class PromptGrain(PromptGrainOptions options, Serializer s
                 // Graders are programs, which may well ask for thoughts, and get the whole text.
                 SeparatesThoughts = !request.JudgeReadsThoughts && GraderSum.Parse(request.JudgeModel) is null,
             };
-            var sampled = await replica.Sample(asked, cancellation);
+            var sampled = await SamplingByDoubt.Sample(request, asked, some => replica.Sample(some, cancellation));
             if (attempt == options.SampleAttempts || !IsStale(sampled.Completions, request))
                 return sampled;
             LogStale(this.GetPrimaryKeyString(), sampled.Completions.Min(c => c.PolicyVersion), request.Training!.PolicyVersion);
