@@ -2,9 +2,10 @@ using System.CommandLine;
 using SelfJudge.Bench;
 using SelfJudge.Bench.Benchmarks;
 using SelfJudge.Bench.Measures;
+using SelfJudge.Modeling.Checkpoints;
 
 var soakSteps = Soak.DefaultSteps;
-string? modelFolder = null, ggufFile = null, llamaServer = null, pairsFile = null;
+string? modelFolder = null, ggufFile = null, llamaServer = null, pairsFile = null, taughtFolder = null;
 var grainRounds = GrainsAgainstLoop.DefaultRounds;
 var (interpreter, rehearses) = ("python3", false);
 var (scalePrompts, scaleDevices) = (Scale.DefaultPrompts, Scale.DefaultDevices);
@@ -26,6 +27,8 @@ Benchmark[] benchmarks =
     new(SharedPasses.Name, "a training step that two cores compute together", _ => SharedPasses.Measure(modelFolder!)),
     new(WholeStep.Name, "a step of Self-Judge against transformers and PEFT", _ => WholeStep.Measure(modelFolder!, interpreter)),
     new(ProbeStep.Name, "a step and the best of 8 with a probe", _ => ProbeStep.Measure(modelFolder!, interpreter)),
+    new(SftStep.Name, "a supervised step against transformers and PEFT",
+        _ => SftStep.Measure(modelFolder!, taughtFolder!, interpreter)),
     new(ProbeLabels.Name, "a probe's accuracy by its number of labels", _ => ProbeLabels.Measure(modelFolder!, pairsFile!)),
     new(Load.Name, "memory and time to load a model of 1.7 billion parameters", Load.Measure),
     new(Families.Name, "models with a recurrent state against transformers and PEFT", bench => Families.Measure(bench, interpreter)),
@@ -39,8 +42,8 @@ Benchmark[] benchmarks =
 
 string[] needingModel =
     [RealModel.Name, RealTypes.Name, EightBits.Name, SharedPasses.Name, WholeStep.Name, ProbeStep.Name,
-        ProbeLabels.Name];
-string[] needingTransformers = [WholeStep.Name, ProbeStep.Name, Families.Name];
+        ProbeLabels.Name, SftStep.Name];
+string[] needingTransformers = [SftStep.Name, WholeStep.Name, ProbeStep.Name, Families.Name];
 var only = new Option<string[]>(
     "--only")
 {
@@ -94,12 +97,13 @@ var model = new Option<DirectoryInfo>("--model")
 var peer = new Option<FileInfo>("--llama-server") { Description = $"The program that {Serving.Name} is compared with. It needs --gguf." };
 var gguf = new Option<FileInfo>("--gguf") { Description = "The same model for llama.cpp, not quantized." };
 var pairs = new Option<FileInfo>("--pairs") { Description = $"The preference pairs of {ProbeLabels.Name}." };
+var taught = new Option<DirectoryInfo>("--taught") { Description = $"The adapter whose examples {SftStep.Name} uses." };
 var once = new Option<bool>("--once") { Description = "One round of grains: enough to compare the losses, too few to time them." };
 var gpu = new Option<bool>("--gpu") { Description = $"Short for --only {Gpu.Name}." };
 var rehearse = new Option<bool>("--rehearse") { Description = $"Runs {Gpu.Name} on the CPU with a tiny model, to check that it works." };
 var root = new RootCommand("Benchmarks of SelfJudge.Actors: every figure a ratio measured in this run.") { only, steps, prompts, devices,
     once, gpu, rehearse, python, model.AcceptExistingOnly(), gguf.AcceptExistingOnly(), peer.AcceptExistingOnly(),
-    pairs.AcceptExistingOnly(), output };
+    pairs.AcceptExistingOnly(), taught.AcceptExistingOnly(), output };
 root.SetAction(async (parse, cancellation) =>
 {
     (soakSteps, interpreter, rehearses) = (parse.GetValue(steps), parse.GetValue(python)!, parse.GetValue(rehearse));
@@ -112,8 +116,11 @@ root.SetAction(async (parse, cancellation) =>
     (modelFolder, ggufFile) = (parse.GetValue(model)?.FullName, parse.GetValue(gguf)?.FullName);
     llamaServer = parse.GetValue(peer)?.FullName;
     pairsFile = parse.GetValue(pairs)?.FullName;
+    taughtFolder = parse.GetValue(taught)?.FullName;
     try
     {
+        if (names.Contains(SftStep.Name) && TaskFile.Find(taughtFolder ?? ".") is not { Examples.Count: > 0 })
+            throw new NotAvailableException($"{SftStep.Name} needs --taught RUN/adapter, from a run of align --fill");
         if (pairsFile is null && names.Contains(ProbeLabels.Name))
             throw new NotAvailableException($"{ProbeLabels.Name} needs --pairs FILE");
         if (llamaServer is not null && (modelFolder is null || ggufFile is null))

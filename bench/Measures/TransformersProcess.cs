@@ -35,6 +35,10 @@ internal sealed class TransformersProcess(PythonProcess process) : IDisposable
     /// <summary>Seconds that it takes to sample exactly so many tokens after each prompt.</summary>
     public Task<double> Sample(IEnumerable<int[]> prompts, int tokens) => process.Seconds(new { work = "sample", prompts, tokens });
 
+    /// <summary>Seconds of a supervised step.</summary>
+    public Task<double> Sft(IEnumerable<(int[] Prompt, int[] Response)> examples) =>
+        process.Seconds(new { work = "sft", examples = examples.Select(e => new[] { e.Prompt, e.Response }) });
+
     /// <summary>Seconds of a DPO step, with the reference's pass.</summary>
     public Task<double> Dpo(IEnumerable<PreferencePair> pairs) =>
         process.Seconds(new { work = "dpo", pairs = pairs.Select(pair => new[] { pair.Prompt, pair.Chosen, pair.Rejected }) });

@@ -1,4 +1,4 @@
-"""The other side of the benchmarks step, probe-step and families: transformers and PEFT on a CPU, in float32.
+"""The other side of the benchmarks of steps and families: transformers and PEFT on a CPU, in float32.
 
 Each line of the input names a piece of work in JSON, and gets one line as its answer.
 """
@@ -83,6 +83,18 @@ def update(pairs: list[Pair], margins: list[float] | None = None) -> None:
         with torch.no_grad(), model.disable_adapter():
             reference = margin() if margins is None else torch.tensor([margins[i] for i in batch])
         (-torch.nn.functional.logsigmoid(0.1 * (margin() - reference)).sum() / len(pairs)).backward()
+    apply_gradient()
+
+
+def sft(examples: list[tuple[Ids, Ids]]) -> dict:
+    sums = log_probs(hidden_states([prompt + answer for prompt, answer in examples]), examples)
+    (-sums.sum() / sum(len(answer) for _, answer in examples)).backward()
+    apply_gradient()
+    return {}
+
+
+def apply_gradient() -> None:
+
     torch.nn.utils.clip_grad_norm_(optimizer.param_groups[0]["params"], 1.0)
     optimizer.step()
     optimizer.zero_grad()
@@ -149,7 +161,7 @@ def main() -> None:
     torch.manual_seed(1)
     torch.set_num_threads(json.loads(sys.stdin.readline())["threads"])
     print(json.dumps({"version": transformers.__version__, "threads": torch.get_num_threads()}), flush=True)
-    works = {work.__name__: work for work in (make, load, sample, dpo, step)}
+    works = {work.__name__: work for work in (make, load, sample, sft, dpo, step)}
     for line in sys.stdin:
         arguments = json.loads(line)
         started = time.perf_counter()
