@@ -42,7 +42,7 @@ def contenders(options: argparse.Namespace) -> dict[str, Command]:
     (plain / "task.json").write_text(json.dumps(card | {"examples": []}))
     serve = [options.selfjudge, "serve", "--workers", options.threads, "--model"]
     commands = {"ours": [*serve, options.run / "adapter"], "ours without drafts": [*serve, plain]}
-    for dtype in ("f32", "bf16") if options.llama_server else ():
+    for dtype in options.dtypes if options.llama_server else ():
         gguf = options.out / f"{dtype}.gguf"
         convert = [options.selfjudge, "convert", "--model", options.run, "--format", "gguf"]
         seconds([*convert, "--dtype", dtype, "--out", gguf])
@@ -106,6 +106,7 @@ def main() -> None:
     for name in ("run", "sheet", "out"):
         parser.add_argument(name, type=pathlib.Path)
     parser.add_argument("--llama-server")
+    parser.add_argument("--dtypes", nargs="+", default=["f32"], help="of llama.cpp; our arithmetic is in f32")
     parser.add_argument("--threads", default="2", help="of each server")
     parser.add_argument("--rounds", type=int, default=3)
     options = parser.parse_args()
