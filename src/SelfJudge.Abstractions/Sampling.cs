@@ -58,6 +58,10 @@ public sealed record SampleRequest(
     /// <summary>As <see cref="ReplyRequest.Stop"/>.</summary>
     [Id(8)]
     internal IReadOnlyList<string>? Stop { get; init; }
+
+    /// <summary>The first seed's completion, if the caller has it already and the others branch off it.</summary>
+    [Id(9)]
+    internal Completion? Trunk { get; init; }
 }
 
 /// <summary>Completions in the order of the seeds, and the prompt as the policy saw it.</summary>

@@ -5,6 +5,7 @@ using SelfJudge.Answering.Models;
 using SelfJudge.Answering.Tools;
 using SelfJudge.Grains.Judging;
 using SelfJudge.Grains.Prompts;
+using SelfJudge.Preferences.Faithfulness;
 using SelfJudge.Preferences.Feedback;
 using SelfJudge.Preferences.Judging;
 using SelfJudge.Preferences.Probes;
@@ -71,6 +72,7 @@ internal sealed class ModelClient(IGrainFactory grains, SubmittedModel model, bo
         var request = new SampleRequest(model.Id, Asked(prompt), [.. DerivedSeeds(seed, samples)], sampling, null)
         {
             Steering = ReplySteering.For(model.Card),
+            Branch = BranchOf(sampling),
         };
         return Ask(host => grains.GetGrain<IPolicyReplicaGrain>(host).Sample(request, cancellation), cancellation);
     }
@@ -131,6 +133,7 @@ internal sealed class ModelClient(IGrainFactory grains, SubmittedModel model, bo
             Steering = ReplySteering.For(model.Card, model.Steering),
             Stop = [.. model.Stop],
             TournamentDoubt = model.TournamentDoubt,
+            Branch = BranchOf(sampling),
         }, cancellation);
 
     /// <summary>Plays the tournament of a dialogue's whole samples, with the likelihood prior of the model's run.</summary>
@@ -196,6 +199,10 @@ internal sealed class ModelClient(IGrainFactory grains, SubmittedModel model, bo
     ];
 
     private IReadOnlyList<Turn> Asked(IReadOnlyList<Turn> prompt) => model.Card?.Task.Asked(prompt) ?? prompt;
+
+    // After self-play, free samples mostly repeat the greedy answer with its fault. Detours always differ from it.
+    private double BranchOf(SamplingOptions sampling) =>
+        sampling.GreedyFirst && model.Weights() is FaithfulnessScore ? 1 : 0;
 
     private ReplyRequest InFormat(ReplyRequest request) => request.Prompt is not { Turns: not null, Text: "" } ? request
         : request with { Steering = ReplySteering.For(model.Card, request.Steering) };

@@ -15,13 +15,7 @@ internal static class SamplingByDoubt
             return await sample(asked);
         var first = await sample(asked with { Seeds = [asked.Seeds[0]] });
         var answer = PlayedSample.Of(first.Completions[0], null).AnswerTo(request.Turns[^1].Content);
-        if (Review.DoubtOf(judge, answer) < least)
-            return first;
-        var others = await sample(asked with
-        {
-            Seeds = [.. asked.Seeds.Skip(1)],
-            Sampling = asked.Sampling with { GreedyFirst = false },
-        });
-        return first with { Completions = [.. first.Completions, .. others.Completions] };
+        return Review.DoubtOf(judge, answer) < least ? first
+            : await sample(asked with { Trunk = first.Completions[0] });
     }
 }

@@ -35,9 +35,13 @@ public sealed class PolicyReplicaGrain(IModelHost host) : Grain, IPolicyReplicaG
         if (request.Steering is not null || request.Stop is [_, ..])
             return await SampleAsReplies(request, answers, encoder.Tokenizer.Fingerprint, cancellation);
         var prompt = encoder.EncodePrompt(request.Turns, request.Sampling.MaxNewTokens);
+        var trunk = request.Trunk is not { } first ? null
+            : new SampledSequence(first.Ids, first.LogProbs, first.Finish, first.Seed, first.PolicyVersion);
         var sampled = await BranchedSampling.Sample(Asked(prompt, request.Seeds, request.Sampling), request.Branch, request.Cohort,
             (asked, cohort) =>
-                HostCalls.WithBackOff(host.Time, () => host.SampleAsync(request.Model, asked, cohort, cancellation), cancellation));
+                HostCalls.WithBackOff(host.Time, () =>
+                    host.SampleAsync(request.Model, asked, cohort, cancellation), cancellation),
+            trunk);
         var completions = sampled.Select(s => Split(request, answers, new Completion(s.Ids, s.LogProbs, s.Finish, s.Seed, s.PolicyVersion,
             answers?.TextOf(s.Ids) ?? encoder.Tokenizer.Decode(s.Ids))));
         return new SampleResponse(prompt, [.. completions], encoder.Tokenizer.Fingerprint);

@@ -12,11 +12,16 @@ public sealed class SharedWorkTests
     [InlineData(0, 16, null)]
     [InlineData(0.02, 16, null)]
     [InlineData(1, 16, null)]
-    [InlineData(0.02, 16, 45)]
+    [InlineData(0.02, 16, 45, "mistral")]
     [InlineData(0.02, 6, null)]
-    public void Right_and_wrong_drafts_change_no_bit(double temperature, int headDim, int? window)
+    [InlineData(0.02, 16, null, "qwen2")]
+    [InlineData(0.02, 16, null, "qwen3")]
+    [InlineData(0.02, 16, null, "gemma2")]
+    [InlineData(0.02, 16, null, "olmo2")]
+    public void Right_and_wrong_drafts_change_no_bit(double temperature, int headDim, int? window,
+        string family = "llama")
     {
-        var config = TestModels.Config(window is null ? "llama" : "mistral", tied: false);
+        var config = TestModels.Config(family, tied: false);
         using var weights =
             DecoderWeights.Random(config with { VocabSize = Vocabulary, HeadDim = headDim, SlidingWindow = window }, 5);
         var saved = 0;

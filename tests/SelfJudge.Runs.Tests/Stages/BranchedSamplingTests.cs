@@ -54,6 +54,21 @@ public sealed class BranchedSamplingTests
         }
     }
 
+    [Fact]
+    public async Task A_known_trunk_is_not_drawn_again()
+    {
+        List<ulong> drawn = [];
+        var trunk = Repeat(1, 6);
+        var asked = new SamplePrompt([7], [1, 2, 3], new(1, MaxNewTokens: 6));
+        var samples = await BranchedSampling.Sample(asked, 1, null, (prompt, _) =>
+        {
+            drawn.AddRange(prompt.Seeds);
+            return Task.FromResult<SampledSequence[]>([.. prompt.Seeds.Select(seed => Repeat(seed, 1))]);
+        }, trunk);
+        Assert.Equal([2UL, 3UL], drawn);
+        Assert.Same(trunk, samples[0]);
+    }
+
     private static SampledSequence Repeat(ulong seed, int tokens) =>
         new([.. Enumerable.Repeat((int)seed, tokens)], [.. Enumerable.Repeat(-(float)seed, tokens)], FinishReason.Length, seed, 0);
 }

@@ -15,12 +15,13 @@ internal static class BranchedSampling
     /// <remarks>After a greedy first sample, each of the others is a <see cref="Detour"/> at its own place.</remarks>
     /// <param name="share">The place lies within this share of the first sample; with 0 all are sampled independently.</param>
     /// <param name="sample">Asks the model host.</param>
+    /// <param name="trunk">The first seed's sample, if it has been drawn already.</param>
     public static async Task<SampledSequence[]> Sample(SamplePrompt asked, double share, Cohort? cohort,
-        Func<SamplePrompt, Cohort?, Task<SampledSequence[]>> sample)
+        Func<SamplePrompt, Cohort?, Task<SampledSequence[]>> sample, SampledSequence? trunk = null)
     {
         if (share == 0 || asked.Seeds.Count == 1)
             return await sample(asked, cohort);
-        var trunk = (await sample(asked with { Seeds = [asked.Seeds[0]] }, cohort))[0];
+        trunk ??= (await sample(asked with { Seeds = [asked.Seeds[0]] }, cohort))[0];
         // The last token is never shared, so every branch has something to draw.
         var reach = Math.Max(1, (int)(share * trunk.Ids.Length));
         var random = new CounterRandom(Seeds.Derive(trunk.Seed, "branch"));
