@@ -12,7 +12,7 @@ data:
   prompts: prompts.jsonl
 
 model:
-  path: model                 # a Hugging Face folder or a run; --model replaces it
+  path: model                 # a Hugging Face folder, or a run with full weights; --model replaces it
   dialogue_template: auto     # the model's own chat template, or the paper's if it has none (Table 12)
 
 judge:
