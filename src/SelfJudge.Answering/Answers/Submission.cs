@@ -84,8 +84,7 @@ internal sealed class Submission(IReadOnlyList<IReadOnlyList<Turn>> prompts, Sub
             + (file is null ? "" : $"\nthe {index} before it are in {output}; run the same command to continue"))
         {
             Output = Stream ?? file,
-            // Rows without a tournament have one short answer each, so a few would leave the batches nearly empty.
-            AtFirst = PlaysEveryRow ? FirstWindow : Window,
+            AtFirst = FirstWindow,
             AtOnce = Window,
             IsOrdered = true,
             Paid = model.Graders is null || file is null ? null
