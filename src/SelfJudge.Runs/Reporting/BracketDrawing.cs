@@ -15,7 +15,7 @@ internal static class BracketDrawing
     public static string Draw(BracketResult result, string? tone = null)
     {
         var bracket = result.Bracket;
-        var entrants = bracket.Seeding;
+        var entrants = LeavesOf(bracket);
         // In percent of the tree's width and height. The rows of the samples are equally high.
         var place = entrants.Index().ToDictionary(e => e.Item, e => (X: 0.0, Y: 100 * (e.Index + 0.5) / entrants.Count));
         var column = 100 / (Math.Ceiling(Math.Log2(entrants.Count)) + 0.6);
@@ -41,6 +41,19 @@ internal static class BracketDrawing
             + "Point at a number for the judge's probabilities.</small></figcaption>"
             + $"<ol>{string.Concat(leaves)}</ol><div class=tree><svg viewBox=\"0 0 100 100\" preserveAspectRatio=none aria-hidden=true>"
             + $"{paths}</svg>{scores}</div></figure>";
+    }
+
+    // After a bye, an entrant meets one from the other end. Subtrees that meet must be neighbours, or lines cross.
+    private static List<int> LeavesOf(Bracket bracket)
+    {
+        var subtrees = bracket.Seeding.Select(entrant => new List<int> { entrant }).ToList();
+        foreach (var match in bracket.Matches)
+            if (subtrees.FindAll(s => s.Contains(match.First) || s.Contains(match.Second)) is [var upper, var lower])
+            {
+                upper.AddRange(lower);
+                subtrees.Remove(lower);
+            }
+        return [.. subtrees.SelectMany(leaves => leaves)];
     }
 
     private static string Path((double X, double Y) from, (double X, double Y) join, bool won) =>

@@ -1,6 +1,8 @@
 using System.Text.RegularExpressions;
+using SelfJudge.Preferences.Judging;
 using SelfJudge.Preferences.Methods;
 using SelfJudge.Preferences.Recipes;
+using SelfJudge.Preferences.Tournaments;
 using SelfJudge.Runs.Reporting;
 
 namespace SelfJudge.Runs.Tests.Reporting;
@@ -73,6 +75,22 @@ public sealed class DrawingTests
         Assert.Contains("a&lt;b", svg);
         Assert.Contains("<b>50.0 %</b> <small>25–120</small>", svg);
     }
+
+    [Fact]
+    public void Byes_make_no_matches_of_a_round_overlap() => Assert.All(Enumerable.Range(2, 20), samples =>
+    {
+        var bracket = Bracket.Of(samples, 1);
+        while (!bracket.IsDecided)
+            bracket = bracket.Play([.. bracket.NextRound.Select(_ => Verdict.Identical)]);
+        var svg = BracketDrawing.Draw(new("policy", "prompt", [.. Enumerable.Repeat("text", samples)], bracket));
+        var matches = from paths in Regex.Matches(svg, @"M[\d.]+ ([\d.]+)H([\d.]+)V").Chunk(2)
+                      let ends = paths.Select(path => double.Parse(path.Groups[1].Value)).Order().ToList()
+                      orderby ends[0]
+                      select (Round: paths[0].Groups[2].Value, Ends: ends);
+        Assert.Equal(samples - 1, matches.Count());
+        foreach (var ends in matches.GroupBy(match => match.Round, (_, round) => round.SelectMany(m => m.Ends)))
+            Assert.Equal(ends.Order(), ends);
+    });
 
     [Fact]
     public void A_bracket_has_a_leaf_for_every_sample_and_two_paths_for_every_match()
