@@ -86,13 +86,15 @@ internal static class RunHealth
                     r.Values.ContainsKey("loss") && r.Values.GetValueOrDefault(GraderScores.Equal) < 1 ? 1.0 : 0),
                     $"at least {LeastLearned:0.###}", v => v >= LeastLearned);
         }
+        // Detours of a greedy answer are meant to settle on one wording, where these trends are only noise.
+        var hasTrends = !(recipe.Sampling.GreedyFirst && stage.Branch > 0);
         // A stage that is steered to a distance comes to rest, so its margin need not rise.
-        if (recipe.KlOf(stage) is null && Ends("rewards/margins") is { IsTrend: true } margin)
+        if (hasTrends && recipe.KlOf(stage) is null && Ends("rewards/margins") is { IsTrend: true } margin)
             yield return Value(Margin, margin.Last - margin.First, "above 0", v => v > 0);
-        if (Ends("logps/chosen") is { IsTrend: true } chosen)
+        if (hasTrends && Ends("logps/chosen") is { IsTrend: true } chosen)
             yield return Value("relative fall in the chosen responses' log-probability",
                 (chosen.First - chosen.Last) / Math.Abs(chosen.First), $"at most {MostFall:0.###}", v => v <= MostFall);
-        if (Ends("objective/entropy") is { IsTrend: true } entropy)
+        if (hasTrends && Ends("objective/entropy") is { IsTrend: true } entropy)
             yield return Value("share of the policy's initial entropy that remains", entropy.Last / entropy.First,
                 $"at least {LeastEntropy:0.###}", v => v >= LeastEntropy);
         if (recipe.KlOf(stage) is > 0 and var target && KlControl.After(stage, target, rows) is { Reached: { } reached } distance)

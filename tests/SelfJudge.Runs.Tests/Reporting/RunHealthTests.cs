@@ -57,6 +57,19 @@ public sealed class RunHealthTests
     }
 
     [Fact]
+    public void Self_play_by_detours_is_not_judged_by_trends()
+    {
+        var detours = Recipe with
+        {
+            Sampling = new() { GreedyFirst = true },
+            Stages = [Recipe.Stages[1] with { Branch = 1 }],
+        };
+        var rows = Rows(step => new() { ["loss"] = 1, ["rewards/margins"] = -step, ["logps/chosen"] = -0.1 * step });
+        Assert.Equal(2, RunHealth.Of(Recipe, [], rows).Count(value => !value.IsHealthy));
+        Assert.DoesNotContain(RunHealth.Of(detours, [], rows), value => !value.IsHealthy);
+    }
+
+    [Fact]
     public void Three_steps_have_no_trend_and_a_figure_that_was_not_logged_is_not_judged() =>
         Assert.Equal(["identical samples at the end, share of pairs", "steps that had a pair to learn from, share"],
             RunHealth.Of(Recipe, [], Rows(_ => new() { ["completions/identical_ratio"] = 0.1, ["rewards/margins"] = -1 }, steps: 3))
