@@ -152,6 +152,11 @@ public sealed partial class ExampleTests : IAsyncDisposable
             new { model = "shop", messages = new[] { new { role = "user", content = row } } });
         var message = JsonNode.Parse(await reply.Content.ReadAsStringAsync())!["choices"]![0]!["message"]!;
         Assert.Equal(Cells("alone.jsonl", "label")[^1], $"{message["content"]}".Trim());
+
+        // The column "item" is no part of a prompt, but it is what people search for.
+        var said = await Succeed("submit", "plants.csv", "--model", "shop", "--learn", "next", "--detach");
+        var page = said.Split("its page: ")[1].Split('\n')[0].Trim();
+        Assert.Contains("80: name: Rambler", await http.GetStringAsync($"{page}/prompts?q=P-381"));
     }
 
     private static string[] Align(string run) => ["align", "--model", TestData.Path("llama"), "--out", run];

@@ -37,6 +37,10 @@ internal sealed record BatchPrompt(IReadOnlyList<PromptTurn> Turns, JsonElement?
     [JsonIgnore]
     public bool IsAsked => Error is null && Given is null;
 
+    /// <summary>The values of its row, one in each line.</summary>
+    public string CellsText() => Columns is not { ValueKind: JsonValueKind.Object } row ? ""
+        : string.Join('\n', row.EnumerateObject().Select(cell => cell.Value));
+
     /// <summary>What is known of its table. Only a batch's first prompt has it.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public TableShape? Shape { get; init; }
