@@ -20,7 +20,7 @@ public sealed partial class ManualTests : IDisposable
     private readonly TemporaryFolder _folder = new();
 
     public static TheoryData<string> HowToPages =>
-        [.. Manual.HowToPages.Where(page => page != PapersMethod && Runnable(page).Count > 0)];
+        [.. Manual.HowToPages.Where(page => page != PapersMethod && Runnable(page).Count > 0).Except(SheetPages)];
 
     public void Dispose() => _folder.Dispose();
 
