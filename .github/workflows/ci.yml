@@ -40,5 +40,7 @@ jobs:
     timeout-minutes: 180
     steps:
       - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0
       - uses: ./.github/actions/dotnet
       - run: .ci/run ${{ inputs.release && '--release' || 'tests slow-library-tests formatting released-api' }}
