@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using SelfJudge.Answering.Answers;
+using SelfJudge.Runs.Logs;
 
 namespace SelfJudge.Client;
 
@@ -18,8 +19,9 @@ internal sealed class ProgressLines(TextWriter output) : IProgressView
             if (clock.Elapsed < next)
                 return;
             next = clock.Elapsed + LinePeriod;
+            var left = TimeLeft.Seconds(clock.Elapsed, done - before, count - done);
             output.WriteLine($"{clock.Elapsed.TotalSeconds,6:0} s  {done}/{count} {what}"
-                + (done < count ? $", {clock.Elapsed.TotalSeconds * (count - done) / (done - before):0} s left" : ""));
+                + (left > 0 ? $", {left:0} s left" : ""));
         };
     }
 }

@@ -4,6 +4,7 @@ using SelfJudge.Answering.Answers;
 using SelfJudge.Client.Train;
 using SelfJudge.Hosting.Sessions;
 using SelfJudge.Preferences.Data;
+using SelfJudge.Runs.Logs;
 
 namespace SelfJudge.Client.Answer;
 
@@ -74,7 +75,8 @@ internal sealed class SubmissionView(Submission submission, string? file, string
                 return;
             said = clock.Elapsed;
             var rate = (_done - before) / said.TotalSeconds;
-            Say($"{said.TotalSeconds,6:0} s  {_done}/{_count} prompts  {rate:0.0} prompts/s  {(_count - _done) / rate:0} s left");
+            Say($"{said.TotalSeconds,6:0} s  {_done}/{_count} prompts  {rate:0.0} prompts/s"
+                + (TimeLeft.Seconds(said, _done - before, _count - _done) is { } left ? $"  {left:0} s left" : ""));
         }, cancellation);
         Say($"{Counted(_count - before, "prompt")} in {clock.Elapsed.TotalSeconds:0.0} s");
     }

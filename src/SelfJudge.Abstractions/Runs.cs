@@ -80,7 +80,7 @@ public sealed record RunStatus
 }
 
 /// <summary>Counted work besides a stage's steps, such as judging held-out pairs.</summary>
-/// <param name="SecondsLeft">An estimate; null until something is done.</param>
+/// <param name="SecondsLeft">An estimate; null until enough is done.</param>
 [GenerateSerializer, Immutable, Alias("sj.RunPhase")]
 public sealed record RunPhase([property: Id(0)] string Name, [property: Id(1)] int Done, [property: Id(2)] int Count,
     [property: Id(3)] double? SecondsLeft);

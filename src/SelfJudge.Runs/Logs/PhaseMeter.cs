@@ -23,8 +23,11 @@ internal sealed class PhaseMeter(TimeProvider time)
         return result;
     }
 
-    public void Reach(int done) =>
-        _phase = _phase! with { Done = done, SecondsLeft = time.GetElapsedTime(_began).TotalSeconds * (_phase.Count - done) / done };
+    public void Reach(int done) => _phase = _phase! with
+    {
+        Done = done,
+        SecondsLeft = TimeLeft.Seconds(time.GetElapsedTime(_began), done, _phase.Count - done),
+    };
 
     /// <summary>Runs a whole phase in consecutive batches.</summary>
     public async Task<IReadOnlyList<TResult>> InBatches<TItem, TResult>(string name, IReadOnlyList<TItem> items,

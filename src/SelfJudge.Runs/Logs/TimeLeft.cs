@@ -1,0 +1,15 @@
+namespace SelfJudge.Runs.Logs;
+
+/// <summary>Estimates how long work on many items will still take.</summary>
+internal static class TimeLeft
+{
+    // Items are computed together, so the first few take nearly as long as all that began with them.
+    private const int EnoughItems = 32;
+    private const double EnoughShare = 0.25;
+
+    /// <summary>Null until enough is done to tell.</summary>
+    public static double? Seconds(TimeSpan elapsed, int done, int left) =>
+        done > 0 && done >= Math.Min(EnoughItems, EnoughShare * (done + left))
+            ? elapsed.TotalSeconds * left / done
+            : null;
+}
