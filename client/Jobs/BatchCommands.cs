@@ -142,7 +142,8 @@ internal sealed class BatchCommands(ClusterAddress cluster, string id, bool take
         var hasMore = await own.MoveNextAsync();
         foreach (var (place, line) in file.Lines(() => hasMore ? own.Current : null).Index())
             hasMore = hasMore && file.Comparable(own.Current) == file.Comparable(line) ? await own.MoveNextAsync()
-                : throw new UserError($"{file.Place}:{place + 1}: no result of batch {id}; name another file with --out");
+                : throw new UserError($"{file.Place}:{place + 1}: no result of batch {id}, or an edited one; "
+                    + "name another file with --out");
         await using var lines = path is null ? null : file.Append();
         for (; hasMore; hasMore = await own.MoveNextAsync())
         {

@@ -38,6 +38,9 @@ internal static class FilledResults
         await (path is null ? Console.Error : Console.Out).WriteLineAsync(
             $"the model filled {rows.Count(row => row.Prompt.IsAsked)} of the {rows.Count} rows"
             + (path is null ? "" : $" in {path}"));
+        if (!rows.Exists(row => row.Prompt.IsAsked))
+            Notes.Say("note: only blank cells are filled. For new answers, empty their cells and run: "
+                + PastedCommand.Of("submit", "SHEET", "--model", run.Path, "--out", "answers.csv"));
         foreach (var line in file.Summary())
             Console.WriteLine(line);
         return RunExecutor.Succeeded;

@@ -55,8 +55,9 @@ internal static class JobsCommands
         var cluster = new ClusterChoice(ClusterChoice.LocalByDefault);
         var isShort = CommonOptions.Short();
         var wait = new Option<bool>("--wait") { Description = "Wait until the batch has ended. Exit code 3 then means it was cancelled." };
-        var command = new Command("results", "Fetch the answers of a batch, as far as they are done. The exit code is 3 while some are "
-            + "missing, and 1 if the batch has failed.") { batch, output, isShort, wait, SeparatorOption.Create() };
+        var command = new Command("results", "Fetch a filled sheet, or the finished answers of a batch. The exit code "
+            + "is 3 while some of a batch's are missing, and 1 if it has failed.")
+            { batch, output, isShort, wait, SeparatorOption.Create() };
         cluster.AddTo(command);
         command.SetAction(async (parse, cancellation) =>
         {
@@ -69,6 +70,9 @@ internal static class JobsCommands
             if (await LearnedResults.Find(named, () => cluster.OrLocalIfUp(parse)) is { } learning)
                 return await new LearnedResults(learning).Fetch(path, AnswerFile.FormOf(path, parse.GetValue(isShort)),
                     separator, parse.GetValue(wait), cancellation);
+            if (!BatchCommands.IsMeant(named) && cluster.OrLocalIfUp(parse) is null)
+                throw new UserError($"no run with results is called '{named}' here; 'runs' lists your runs. "
+                    + "For a batch, start its cluster with 'selfjudge cluster up --detach', or name it with --cluster");
             return await new BatchCommands(cluster.OrLocal(parse), named, takesNewest: true) { KeepsSeparator = separator }
                 .Fetch(path, parse.GetValue(isShort), parse.GetValue(wait), cancellation);
         });
@@ -93,8 +97,10 @@ internal static class JobsCommands
         return command;
     }
 
-    private static Argument<string> BatchArgument() =>
-        new("batch") { Description = "A batch's id, its beginning, the name of the prompts' file, or the run of --learn." };
+    private static Argument<string> BatchArgument() => new("batch")
+    {
+        Description = "The run of --fill or --learn, a batch's id, its beginning, or the name of the prompts' file.",
+    };
 
     private static string[] CellsOf(JobRow row) =>
     [

@@ -7,15 +7,16 @@ namespace SelfJudge.Client.Jobs;
 internal static class LineageView
 {
     /// <summary>Prints nothing for a run that continues no other.</summary>
-    public static void Print(RunFolder folder)
+    /// <returns>The number of prompts whose answers it has printed.</returns>
+    public static int Print(RunFolder folder)
     {
         if (Lineage.Find(folder) is not { } line)
-            return;
+            return 0;
         var measured = line.Latest();
         string[] heads = ["run", "prompts", "labels", measured?.Measure ?? "score", "distance", "change"];
         Tables.Print(heads, line.Runs().Zip(line.Scores(), string[] (run, score) =>
         [
-            run.Name, $"{run.Prompts:N0}", $"{run.Labels:N0}", $"{score:0.##}", $"{run.Distance:0.0}", run.Verdict(),
+            run.Name, $"{run.Prompts:N0}", $"{run.Labels:#,#}", $"{score:0.##}", $"{run.Distance:0.0}", run.Verdict(),
         ]), yielding: 0);
         foreach (var (place, prompt) in line.Prompts.Index())
         {
@@ -25,5 +26,6 @@ internal static class LineageView
                 Console.Out.WriteWrapped($"  {run.Name}: {run.Answers[place].ReplaceLineEndings(" ").Trim()}");
         }
         Console.WriteLine();
+        return line.Prompts.Count;
     }
 }

@@ -92,11 +92,16 @@ internal static class RunsCommands
         Say(folder.Name, state == RunSummary.InCluster ? await RunList.AskCluster(folder) : state,
             summary.Stage.Length == 0 ? ", before its first step" : $", {summary.Stage} {summary.Position}",
             File.Exists(folder.Result) ? new Dictionary<string, double>() : summary.Figures);
-        LineageView.Print(folder);
-        if (File.Exists(folder.Result))
-            ResultView.Print(RunResult.Load(folder.Result), folder.Path, folder.Report);
-        else
+        var shown = LineageView.Print(folder);
+        if (!File.Exists(folder.Result))
+        {
             LabelView.PrintSaved(folder);
+            return;
+        }
+        var result = RunResult.Load(folder.Result);
+        // A task's examples are the very answers that its line has shown.
+        var isShown = shown > 0 && result.Task is not null;
+        ResultView.Print(isShown ? result with { Examples = [] } : result, folder.Path, folder.Report);
     }
 
     private static void PrintJson(RunRow row, string? result) => JsonOption.Print(row with { Result = JsonNode.Parse(result ?? "null") });

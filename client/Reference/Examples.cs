@@ -6,7 +6,7 @@ internal static class Examples
     private static readonly string[] All =
     [
         "demo --open",
-        "align --model model --data pairs.jsonl --time 30m --out run",
+        "align --model model --data sheet.csv --fill description --out run",
         "doctor",
         "data inspect --data pairs.jsonl --model model",
         "data export run --out pairs.jsonl",

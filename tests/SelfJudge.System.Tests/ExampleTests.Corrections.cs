@@ -23,6 +23,8 @@ public sealed partial class ExampleTests
         var examples = JsonNode.Parse(File.ReadAllText(_folder["next/adapter/task.json"]))!["judge"]!["habits"]!;
         Assert.Equal(66, (int)examples["kept"]!["examples"]!);
         Assert.Equal(Cells("next/answers.jsonl", "answer")[..16], Cells("next/answers.jsonl", "answer")[16..]);
+        Assert.Contains("only blank cells are filled", await Succeed("results", "next", "--out", "same.csv"));
+        Assert.Equal(3, (await Succeed("show", "next")).Split('\n').Count(line => line.Contains("; plant: ")));
         Directory.Delete(_folder["shop"], recursive: true);
         Assert.Contains("to check: ",
             await Succeed("submit", "plants.csv", "--model", "next", "--learn", "third", "--out", "b.csv"));

@@ -86,6 +86,11 @@ public sealed partial class ExampleTests : IAsyncDisposable
         Assert.Equal(Rows("all.jsonl")[80..].Select(row => $"{row["completions"]![0]}"),
             Rows("trusted.jsonl")[80..].Select(row => $"{Assert.Single(row["completions"]!.AsArray())}"));
         await Refused("name another file", [.. submit, "trusted.jsonl", "--samples", "5"]);
+
+        // With only one token to draw, free samples would all repeat the greedy answer.
+        await Succeed([.. submit, "cold.jsonl", "--samples", "5", "--top-k", "1"]);
+        Assert.All(Rows("cold.jsonl")[80..], row =>
+            Assert.True(row["completions"]!.AsArray().DistinctBy(sample => $"{sample!["text"]}").Count() > 1));
     }
 
     [Fact]
@@ -157,6 +162,7 @@ public sealed partial class ExampleTests : IAsyncDisposable
         var said = await Succeed("submit", "plants.csv", "--model", "shop", "--learn", "next", "--detach");
         var page = said.Split("its page: ")[1].Split('\n')[0].Trim();
         Assert.Contains("80: name: Rambler", await http.GetStringAsync($"{page}/prompts?q=P-381"));
+        Assert.Contains("Compared with SFT", await http.GetStringAsync("/"));
     }
 
     private static string[] Align(string run) => ["align", "--model", TestData.Path("llama"), "--out", run];

@@ -24,6 +24,7 @@ public sealed class LocalClusterTests : IAsyncDisposable
     [InlineData("no local cluster is up: start one", "cluster", "add")]
     [InlineData("no local cluster is up: start one", "watch", "batch_0123456789ab")]
     [InlineData("no local cluster is up: start one", "runs", "--cluster", "local")]
+    [InlineData("no run with results is called 'nursry' here", "results", "nursry", "--out", "a.csv")]
     [InlineData("no local cluster has been started yet", "cluster", "logs")]
     [InlineData("--devices names 2 devices, which takes --silos 3", "cluster", "up", "--silos", "2", "--devices", "cpu,cpu")]
     [InlineData("--cluster-id and --listen need --redis or --postgres", "cluster", "up", "--cluster-id", "ours")]

@@ -121,7 +121,8 @@ internal sealed partial class AnswerFile(string? path, AnswerForm form, IReadOnl
                 yield return line;
             else
                 header = line.TrimEnd('\r') == header ? null
-                    : throw new UserError($"{path}:1: has other columns than these answers; name another file with --out");
+                    : throw new UserError($"{path}:1: was saved by another program, or has other columns than these "
+                        + "answers; name another file with --out");
     }
 
     /// <summary>Opens the file for further lines. Once that writer is closed, <see cref="Finish"/> is due.</summary>

@@ -33,9 +33,10 @@ internal sealed class RatingColumns(TableShape shape, IReadOnlyList<string> take
         if (shape.IsScored && all.Count(row => row.Score is not null) is > 0 and var scored)
             yield return $"score: {all.Average(row => row.Score):0.000} on average, over "
                 + (scored == all.Count ? $"all {scored} rows" : $"the {scored} of {all.Count} rows that have one");
+        var doubtful = all.Count(row => row.Doubt >= Review.WorthChecking);
         if (shape.IsReviewed && all.Count(row => row.Doubt is not null) is > 0 and var reviewed)
-            yield return $"to check: {all.Count(row => row.Doubt >= Review.WorthChecking)} of {reviewed} answers; "
-                + $"sort by {Doubt} and read {_prefix}{ResultColumns.Check}";
+            yield return $"to check: {doubtful} of {reviewed} answers; sort by {Doubt} and read "
+                + (doubtful > 0 ? _prefix + ResultColumns.Check : "the top rows anyway");
     }
 
     private static double? NumberOf(string cell) =>

@@ -133,9 +133,11 @@ public sealed class SelfJudgeClient : IAsyncDisposable
             ?? throw (Path.Exists(model) ? LearningBatch.NoJudge(model) : NamedModel.Unknown(model, "--model"));
         CheckCanServe(options.ServeAs);
         ContinuedRecipe.CheckCanWait(run, _cluster);
-        if (options.Output == "" || File.Exists(new RunFolder(options.Output).Recipe))
-            throw new UserError($"--learn '{options.Output}': name a new folder. 'resume' goes on with a run that has "
-                + "stopped");
+        if (options.Output == "")
+            throw new UserError("--learn: name a new folder");
+        if (File.Exists(new RunFolder(options.Output).Recipe))
+            throw new UserError($"--learn '{options.Output}': that run exists, so name a new folder. 'watch' follows "
+                + "a run, and 'resume' goes on with one that has stopped");
         var earlier = new Continuation(run);
         var folder = RunNames.New(options.Output, "");
         using var prompts = await PromptFile.Open(options.Prompts, options.Columns, cancellation);

@@ -35,8 +35,11 @@ internal sealed record FaithfulnessScore(FaithfulnessRecipe Weights, WritingHabi
     /// <summary>The likely ones of some faults in a few words; null if there are none.</summary>
     public static string? Describe(IEnumerable<Fault> faults)
     {
-        var kinds = from fault in faults
-                    where fault.IsLikely
+        var likely = faults.Where(fault => fault.IsLikely).ToList();
+        // The right value of a wrong cell is always missing, which need not be said.
+        var wrong = likely.FindAll(fault => fault.Kind == FaultKind.Contradicted).ConvertAll(fault => fault.Subject);
+        var kinds = from fault in likely
+                    where fault.Kind != FaultKind.Missing || !wrong.Contains(fault.Subject)
                     orderby fault.Kind
                     group fault.Subject by fault.Kind into kind
                     select Describe(kind.Key, string.Join(", ", kind.Distinct().Take(SubjectsNamed)));

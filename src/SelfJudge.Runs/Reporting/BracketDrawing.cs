@@ -32,7 +32,7 @@ internal static class BracketDrawing
         }
         var leaves = entrants.Select(entrant => $"<li class=\"leaf{(bracket.Standing.Contains(entrant) ? " standing" : "")}\" "
             + $"title=\"{SvgChart.Text(result.Responses[entrant])}\">"
-            + $"<span>{SvgChart.Text(Shorten(result.Responses[entrant]))}</span></li>");
+            + $"<span>{SvgChart.Text(Shorten(result.Responses[entrant].ReplaceLineEndings("↵")))}</span></li>");
         return $"<figure class=\"bracket {tone ?? Tones.At(0)}\"><figcaption><b>"
             + SvgChart.Text($"The tournament of “{result.Prompt}” among {entrants.Count} samples of {result.Policy}")
             + "</b><small>Each join is a match, and its number is the winner's score. "

@@ -18,7 +18,9 @@ internal static class SvgChart
     private const int MaxPoints = 300;
 
     /// <summary>Lines over a common x axis. The legend has each line's last value.</summary>
-    public static string Lines(string title, string xLabel, IReadOnlyList<Series> series, bool markers = false, bool logarithmicX = false)
+    /// <param name="margin">Room above and below the values, so that a slight change looks slight.</param>
+    public static string Lines(string title, string xLabel, IReadOnlyList<Series> series, bool markers = false,
+        bool logarithmicX = false, double margin = 0)
     {
         var shown = series.Select(s => s with { Points = Thin([.. s.Points.Where(p => double.IsFinite(p.Y))]) })
             .Where(s => s.Points.Count > 0).Select((s, i) => s with { Tone = s.Tone ?? Tones.At(i) }).ToList();
@@ -26,7 +28,7 @@ internal static class SvgChart
             return "";
         double X(double x) => logarithmicX ? Math.Log2(x) : x;
         var all = shown.SelectMany(s => s.Points).ToList();
-        var (yTicks, yFormat) = Ticks(all.Min(p => p.Y), all.Max(p => p.Y));
+        var (yTicks, yFormat) = Ticks(all.Min(p => p.Y) - margin, all.Max(p => p.Y) + margin);
         var xMin = all.Min(p => X(p.X));
         var xMax = Math.Max(all.Max(p => X(p.X)), xMin + 1e-9);
         double Across(double x) => (X(x) - xMin) / (xMax - xMin);

@@ -19,8 +19,8 @@ internal static class TaskTable
             _ => Row("your grader's mean score", model => $"{model.Score.Mean:G3}"),
         };
         if (task.Models[0].Faultless is not null)
-            yield return Row("no fault found by the run's own judge", model => $"{model.Faultless}");
-        yield return Row("cut off, looping or copied", model => $"{model.Broken}");
+            yield return Row("passed by the run's own judge", model => $"{model.Faultless} of {task.HeldOut}");
+        yield return Row("cut off, looping or copied", model => $"{model.Broken} of {task.HeldOut}");
 
         string[] Row(string title, Func<TaskScores, string> cell) => [title, .. task.Models.Select(cell)];
     }

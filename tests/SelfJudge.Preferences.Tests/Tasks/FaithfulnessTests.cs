@@ -99,6 +99,7 @@ public sealed class FaithfulnessTests
     [Theory]
     [InlineData(Row, "Nimbus is a pink rose. It grows to 60 cm and is not fragrant.", false, null)]
     [InlineData(Row, "Nimbus is a rose. It grows to 60 cm and is not fragrant.", false, "missing: colour")]
+    [InlineData(Row, "Nimbus is a fragrant pink rose. It grows to 60 cm.", false, "wrong: fragrant")]
     [InlineData(Row, "Nimbus is a pink rose. It grows to 60 cm and is not fragrant", true, "cut off")]
     [InlineData("name: Countess Zenobia; plant: rose", "Countess Zenobia is a rose.", false, null)]
     [InlineData("name: Where is my parcel?", "Where is my parcel?", false, "the input is unlike any example")]

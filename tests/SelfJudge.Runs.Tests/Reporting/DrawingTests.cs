@@ -106,4 +106,11 @@ public sealed class DrawingTests
         Assert.Contains("a &amp; b", svg);
         Assert.Contains("identical completions, not judged", svg);
     }
+
+    [Fact]
+    public void Samples_that_differ_only_by_a_line_break_look_different()
+    {
+        var svg = BracketDrawing.Draw(HtmlReportTests.Bracket("a") with { Responses = ["b", "b\n", "c", "d"] });
+        Assert.Contains("<span>b↵</span>", System.Net.WebUtility.HtmlDecode(svg));
+    }
 }

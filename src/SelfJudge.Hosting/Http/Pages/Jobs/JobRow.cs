@@ -35,7 +35,8 @@ internal sealed record JobRow(JobKind Kind, string Id, string Name, string Link,
     {
         var headline = run.Result is null ? null : Headline.Of(run.Result);
         var stages = run.Recipe?.Stages ?? [];
-        var model = run.Recipe?.Model.Path?.Split("/snapshots/")[0].Split('/')[^1] ?? "built-in";
+        // The hub's cache calls a model's folder models--OWNER--NAME.
+        var model = run.Recipe?.Model.Path?.Split("/snapshots/")[0].Split('/')[^1].Split("--")[^1] ?? "built-in";
         var left = run is { IsLive: true, Status.SecondsLeft: { } seconds } ? $" · {Amounts.Time(Math.Round(seconds))} left" : "";
         var batch = run.Recipe?.Batch;
         var about = batch is not null ? $"Learning batch · {batch.Name}"
@@ -50,7 +51,8 @@ internal sealed record JobRow(JobKind Kind, string Id, string Name, string Link,
         {
             Run = run,
             Line = run.Line?.Earlier[0].Folder ?? run.Folder.Path,
-            Result = run.Result is null ? $"No result{(run.IsLive ? " yet" : "")}" : "Not compared",
+            Result = run.Result is null ? $"No result{(run.IsLive ? " yet" : "")}"
+                : run.Result.Task is { Models: [var before, _] } ? $"Compared with {before.Model}" : "Not compared",
             Remark = run.Result is null ? run.Status.Message?.Split('\n')[0] : headline!.Outcome?.Split(": ")[0],
             WinRate = run.Final is { } policy ? new Bar(policy.Name, policy.WinRate, policy.WinRateCi95[0], policy.WinRateCi95[1],
                 Tones.Of(run.Recipe!, policy.Name)) : null,
