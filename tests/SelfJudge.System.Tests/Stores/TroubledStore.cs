@@ -167,6 +167,14 @@ internal sealed class TroubledSqlite(TemporaryFolder folder) : TroubledStore(fol
     /// <summary>Linux allows this only while no silo has the file open.</summary>
     public override Task SetReadOnly(bool isReadOnly) => Run("mount", "-o", isReadOnly ? "remount,ro" : "remount,rw", Disk);
 
+    // SQLite reuses its write-ahead log, in which a whole batch can find room on a full disk.
+    public override async Task SetFull(bool isFull)
+    {
+        if (isFull)
+            await Python("\nwhile db.execute('PRAGMA wal_checkpoint(TRUNCATE)').fetchone()[0]: pass");
+        await base.SetFull(isFull);
+    }
+
     public override Task TakeSnapshot() => Python("db.backup(connect('snapshot'))");
 
     public override Task RestoreSnapshot() => Python("connect('snapshot').backup(db)");
