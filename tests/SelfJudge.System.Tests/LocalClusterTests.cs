@@ -136,6 +136,21 @@ public sealed class LocalClusterTests : IAsyncDisposable
     }
 
     [Fact(Explicit = true)]
+    public async Task A_command_is_answered_when_the_coordinator_dies_while_it_connects()
+    {
+        await Succeed("cluster", "up", "--silos", "1", "--detach", "--port", "0");
+        using var coordinator = System.Diagnostics.Process.GetProcessById(Processes()[1]);
+        // The port of a frozen silo still takes connections, so the console waits there for an answer.
+        await ConsoleProcess.Run("sh", _folder.Path, "-c", $"kill -STOP {coordinator.Id}");
+        var status = Succeed("cluster", "status");
+        await Task.Delay(TimeSpan.FromSeconds(3), TestContext.Current.CancellationToken);
+
+        coordinator.Kill();
+
+        Assert.Contains("healthy", await status, StringComparison.Ordinal);
+    }
+
+    [Fact(Explicit = true)]
     public async Task Two_hosts_that_are_added_at_once_get_a_name_each()
     {
         await Succeed("cluster", "up", "--silos", "1", "--detach", "--port", "0");

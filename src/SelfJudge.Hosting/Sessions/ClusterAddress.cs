@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Microsoft.Extensions.Hosting;
 using SelfJudge.Abstractions;
 using SelfJudge.Answering;
 using SelfJudge.CommandLine;
@@ -74,6 +75,25 @@ internal sealed record ClusterAddress(IPEndPoint? Gateway, ClusterStore? Store, 
         }
     }
 
+    /// <summary>Starts a client. If the local cluster is restarting its silos, it waits for them.</summary>
+    /// <exception cref="UserError">Nobody answers there.</exception>
+    public async Task<IHost> Connect()
+    {
+        var isSupervised = await AwaitRestart();
+        var connection = new ClusterConnection(Gateway, Store, ClusterId, OpenCredentials(), WallClock.Time);
+        try
+        {
+            return await connection.Open();
+        }
+        catch (UserError) when (isSupervised)
+        {
+            // The silo may have died since it was seen listening. Any other failure comes again.
+            await Task.Delay(Pause, WallClock.Time);
+            await AwaitRestart();
+            return await connection.Open();
+        }
+    }
+
     /// <summary>Asks a question, and asks again for up to a minute while other silos may be taking the place of one that died.</summary>
     public Task<T> Ask<T>(Func<Task<T>> question) =>
         Insist(question, async () => Gateway is not null && !await IsListening(Gateway) && !await AwaitRestart());
@@ -107,8 +127,10 @@ internal sealed record ClusterAddress(IPEndPoint? Gateway, ClusterStore? Store, 
             ? status with { State = RunState.Running, Message = "waiting for a model host to leave" } : status;
     }
 
+    public override string ToString() => Store?.AddressOf(ClusterId) ?? $"{Gateway}";
+
     /// <summary>Waits while the local cluster's first silo is started again. Returns whether that silo listens.</summary>
-    public async Task<bool> AwaitRestart()
+    private async Task<bool> AwaitRestart()
     {
         for (var waited = TimeSpan.Zero; Gateway is not null && IsLocal && waited < Patience; waited += Pause)
         {
@@ -123,8 +145,6 @@ internal sealed record ClusterAddress(IPEndPoint? Gateway, ClusterStore? Store, 
 
         return false;
     }
-
-    public override string ToString() => Store?.AddressOf(ClusterId) ?? $"{Gateway}";
 
     // With credentials, or the silo would log a refusal. If they are wrong, the connection that follows says so.
     private async Task<bool> IsListening(IPEndPoint gateway)

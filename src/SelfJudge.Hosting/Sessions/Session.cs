@@ -3,7 +3,6 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using SelfJudge.Answering;
 using SelfJudge.CommandLine;
-using SelfJudge.Hosting.Clustering;
 using SelfJudge.Modeling.Hosting;
 using SelfJudge.Modeling.Native;
 using SelfJudge.Runs.Folders;
@@ -68,9 +67,7 @@ internal sealed class Session : IAsyncDisposable
     {
         if (LocalCluster.State is { Pages.Port: var pages } && cluster.Gateway?.Equals(new IPEndPoint(IPAddress.Loopback, pages)) == true)
             throw new UserError($"--cluster {cluster} names the port of the pages, and a gateway is meant: write --cluster local");
-        await cluster.AwaitRestart();
-        var client = await new ClusterConnection(cluster.Gateway, cluster.Store, cluster.ClusterId, cluster.OpenCredentials(),
-            WallClock.Time).Open();
+        var client = await cluster.Connect();
         return new Session(client.Services.GetRequiredService<IGrainFactory>(), null, client, null);
     }
 
