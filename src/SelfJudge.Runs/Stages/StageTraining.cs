@@ -30,12 +30,12 @@ internal sealed class StageTraining : IAsyncDisposable
     private readonly StageJournal _journal;
     private readonly HeldOutMeasures _measures;
     private readonly StageWatch _watch;
+    private readonly StepMeter _meter;
     private readonly IStageTeacher? _teacher;
     private TrainingSnapshot? _snapshot; // kept to reuse its arrays
     private (int Step, Task<StepMaterial>? Material) _ahead; // the next step's data
     private RestImprovement? _improvement;
-    private HostTotals _totals;
-    private long _stepEnded, _checkpointed;
+    private long _checkpointed;
 
     private StageTraining(StageContext context, StageJudge judge, PhaseMeter phase, IPolicyTraining training,
         CheckpointStore checkpoints, StageProgress progress)
@@ -44,8 +44,8 @@ internal sealed class StageTraining : IAsyncDisposable
         _host = context.Host;
         _training = training;
         _checkpoints = checkpoints;
-        _totals = _host.Status.Totals;
-        _checkpointed = _stepEnded = _host.Time.GetTimestamp();
+        _meter = new StepMeter(_host);
+        _checkpointed = _host.Time.GetTimestamp();
         Progress = progress;
         Phase = phase;
         Judge = judge;
@@ -67,7 +67,7 @@ internal sealed class StageTraining : IAsyncDisposable
     public StageJudge Judge { get; }
 
     /// <summary>What it does besides steps, or where a step stands that takes long.</summary>
-    public RunPhase? Activity => Phase.Current ?? StepFigures.LongStep(_context, _totals, _host.Time.GetElapsedTime(_stepEnded));
+    public RunPhase? Activity => Phase.Current ?? StepFigures.LongStep(_context, _meter.Before, _meter.Elapsed);
 
     /// <summary>The epoch under which the stage writes its checkpoints.</summary>
     public required long Epoch { get; init; }
@@ -150,7 +150,7 @@ internal sealed class StageTraining : IAsyncDisposable
         await Judge.LearnRelevance(Progress);
         if (_watch.KeptStep == 0 && _checkpoints.NewestStep is null)
             await BeginCheckpoint(); // Drift may send a continued run back to the weights that it got.
-        RestartClock();
+        _meter.Restart();
         return JudgeGate.Warning(Progress.JudgeCheck, Recipe, Stage);
     }
 
@@ -195,7 +195,7 @@ internal sealed class StageTraining : IAsyncDisposable
     {
         var waits = _teacher?.IsAwaited(step) == true;
         if (waits)
-            RestartClock();
+            _meter.Restart();
         return waits;
     }
 
@@ -302,18 +302,15 @@ internal sealed class StageTraining : IAsyncDisposable
     {
         if (IsMeasuredAfter(Progress.Step + 1))
             Add(figures, await _measures.OfStep());
-        var totals = _host.Status.Totals;
-        var seconds = _host.Time.GetElapsedTime(_stepEnded).TotalSeconds;
-        _stepEnded = _host.Time.GetTimestamp();
-        Add(figures, [.. StepFigures.Of(_totals, totals, seconds), new("policy/version", PolicyVersion), new("step_time", seconds)]);
+        var (seconds, tokens, ofHost) = _meter.EndStep(hasSamples: sampled.Count > 0);
+        Add(figures, [.. ofHost, new("policy/version", PolicyVersion), new("step_time", seconds)]);
         Progress = Progress with
         {
             Step = Progress.Step + 1,
             Seconds = Progress.Seconds + seconds,
-            Tokens = Progress.Tokens + StepFigures.Tokens(_totals, totals),
+            Tokens = Progress.Tokens + tokens,
             Triplets = Progress.Triplets + triplets
         };
-        _totals = totals;
         // Log before the checkpoint, so that every step in a checkpoint is logged even if the process is killed.
         var row = new MetricsRow(RunStep, Stage.Name, Progress.Step, figures);
         _journal.Add(row, trained, sampled, updateBegan);
@@ -324,14 +321,12 @@ internal sealed class StageTraining : IAsyncDisposable
         return figures;
     }
 
-    private void RestartClock() => (_totals, _stepEnded) = (_host.Status.Totals, _host.Time.GetTimestamp());
-
     private bool IsMeasuredAfter(int step) =>
         step >= Steps ? Stage.Select == ModelSelection.HeldOut : Stage.MeasureEvery > 0 && step % Stage.MeasureEvery == 0;
 
     private async Task BeginCheckpoint()
     {
-        _checkpointed = _stepEnded;
+        _checkpointed = _host.Time.GetTimestamp();
         await Durable; // from here on nobody reads the previous snapshot
         var snapshot = _snapshot = await _training.SnapshotAsync(_snapshot);
         var state = new CheckpointState(RunStep, Stage.Name, Progress.Step, Epoch, _host.Workers, Progress.ToCounters())

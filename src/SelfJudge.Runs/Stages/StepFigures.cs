@@ -18,13 +18,21 @@ internal static class StepFigures
     public static long Tokens(HostTotals before, HostTotals after) =>
         after.SampledTokens - before.SampledTokens + after.JudgedTokens - before.JudgedTokens + after.TrainedTokens - before.TrainedTokens;
 
-    /// <summary>Sampling speed while sampling, and the share of the time in which each role had nothing to do.</summary>
+    /// <summary>Tokens a second while sampling; null if nothing was sampled.</summary>
+    /// <param name="earlier">The totals one step before <paramref name="before"/>; null if they do not count.</param>
+    public static double? SamplingSpeed(HostTotals? earlier, HostTotals before, HostTotals after)
+    {
+        // A step's sampling starts before the previous step is counted, and may have ended by then.
+        var start = after.SamplingSeconds > before.SamplingSeconds ? before : earlier ?? before;
+        var seconds = after.SamplingSeconds - start.SamplingSeconds;
+        return seconds > 0 ? (after.SampledTokens - start.SampledTokens) / seconds : null;
+    }
+
+    /// <summary>The share of the time in which each role had nothing to do.</summary>
     public static IEnumerable<KeyValuePair<string, double>> Of(HostTotals before, HostTotals after, double seconds)
     {
         double sampling = after.SamplingSeconds - before.SamplingSeconds, judging = after.JudgingSeconds - before.JudgingSeconds,
             training = after.TrainingSeconds - before.TrainingSeconds;
-        if (sampling > 0)
-            yield return KeyValuePair.Create("rollout/tokens_per_second", (after.SampledTokens - before.SampledTokens) / sampling);
         yield return KeyValuePair.Create("idle_ratio/sampler", 1 - sampling / seconds);
         yield return KeyValuePair.Create("idle_ratio/judge", 1 - judging / seconds);
         yield return KeyValuePair.Create("idle_ratio/trainer", 1 - training / seconds);

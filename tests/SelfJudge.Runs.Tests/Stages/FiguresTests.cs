@@ -104,8 +104,17 @@ public sealed class FiguresTests
         HostTotals before = new(100, 5, 50, 10, 1, 1, 1), after = new(300, 9, 90, 30, 3, 2, 1.5);
         Assert.Equal(200 + 40 + 20, StepFigures.Tokens(before, after));
         var figures = StepFigures.Of(before, after, 4).ToDictionary();
-        Assert.Equal(100, figures["rollout/tokens_per_second"]);
         Assert.Equal((0.5, 0.75, 0.875, 0.125),
             (figures["idle_ratio/sampler"], figures["idle_ratio/judge"], figures["idle_ratio/trainer"], figures["idle_ratio/device"]));
+    }
+
+    [Fact]
+    public void A_step_has_a_sampling_speed_even_if_it_was_sampled_before_the_previous_one_was_counted()
+    {
+        HostTotals start = new(0, 0, 0, 0, 0, 0, 0), first = new(50, 0, 0, 0, 1, 0, 0);
+        var second = new HostTotals(250, 0, 0, 0, 3, 0, 0);
+        Assert.Equal(100, StepFigures.SamplingSpeed(start, first, second));
+        Assert.Equal(50, StepFigures.SamplingSpeed(start, first, first));
+        Assert.Null(StepFigures.SamplingSpeed(null, first, first));
     }
 }
