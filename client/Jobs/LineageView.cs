@@ -13,10 +13,13 @@ internal static class LineageView
         if (Lineage.Find(folder) is not { } line)
             return 0;
         var measured = line.Latest();
+        // A task learns from examples, which a count of 0 labels would seem to deny.
+        var isTask = measured?.Measure is "chrF" or "accuracy";
         string[] heads = ["run", "prompts", "labels", measured?.Measure ?? "score", "distance", "change"];
         Tables.Print(heads, line.Runs().Zip(line.Scores(), string[] (run, score) =>
         [
-            run.Name, $"{run.Prompts:N0}", $"{run.Labels:#,#}", $"{score:0.##}", $"{run.Distance:0.0}", run.Verdict(),
+            run.Name, $"{run.Prompts:N0}", isTask && run.Labels == 0 ? "" : $"{run.Labels:N0}",
+            $"{score:0.##}", $"{run.Distance:0.0}", run.Verdict(),
         ]), yielding: 0);
         foreach (var (place, prompt) in line.Prompts.Index())
         {

@@ -1,4 +1,5 @@
 using SelfJudge.Abstractions;
+using SelfJudge.Runs.Logs;
 
 namespace SelfJudge.Hosting;
 
@@ -30,7 +31,8 @@ internal sealed record BatchStatus(string Id, StoredFile Input, string Descripti
 
     public bool IsActive => State is RunState.Running or RunState.Cancelling;
 
-    public double? SecondsLeft => IsActive && PromptsPerSecond > 0 ? (Total - Done) / PromptsPerSecond : null;
+    public double? SecondsLeft =>
+        IsActive && PromptsPerSecond > 0 && TimeLeft.IsKnown(Done, Total) ? (Total - Done) / PromptsPerSecond : null;
 }
 
 /// <summary>A batch of prompts as a job of the cluster. Its key is the batch's id.</summary>

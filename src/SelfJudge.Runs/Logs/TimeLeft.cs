@@ -9,7 +9,7 @@ internal static class TimeLeft
 
     /// <summary>Null until enough is done to tell.</summary>
     public static double? Seconds(TimeSpan elapsed, int done, int left) =>
-        done > 0 && done >= Math.Min(EnoughItems, EnoughShare * (done + left))
-            ? elapsed.TotalSeconds * left / done
-            : null;
+        IsKnown(done, done + left) ? elapsed.TotalSeconds * left / done : null;
+
+    public static bool IsKnown(int done, int count) => done > 0 && done >= Math.Min(EnoughItems, EnoughShare * count);
 }

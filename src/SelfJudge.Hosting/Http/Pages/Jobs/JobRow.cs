@@ -35,8 +35,7 @@ internal sealed record JobRow(JobKind Kind, string Id, string Name, string Link,
     {
         var headline = run.Result is null ? null : Headline.Of(run.Result);
         var stages = run.Recipe?.Stages ?? [];
-        // The hub's cache calls a model's folder models--OWNER--NAME.
-        var model = run.Recipe?.Model.Path?.Split("/snapshots/")[0].Split('/')[^1].Split("--")[^1] ?? "built-in";
+        var model = run.Recipe?.Model.Path is { } path ? ModelName(path) : "built-in";
         var left = run is { IsLive: true, Status.SecondsLeft: { } seconds } ? $" · {Amounts.Time(Math.Round(seconds))} left" : "";
         var batch = run.Recipe?.Batch;
         var about = batch is not null ? $"Learning batch · {batch.Name}"
@@ -88,6 +87,15 @@ internal sealed record JobRow(JobKind Kind, string Id, string Name, string Link,
 
     public static string StateOf(BatchStatus batch) =>
         batch is { State: RunState.Running, Message: not null } ? "waiting" : $"{batch.State}".ToLowerInvariant();
+
+    // The hub's cache keeps a model in models--OWNER--NAME/snapshots/COMMIT.
+    public static string ModelName(string path)
+    {
+        var folders = path.TrimEnd('/', '\\').Split('/', '\\');
+        return folders is [.., var cached, "snapshots", _] && cached.Split("--") is ["models", .., var name]
+            ? name
+            : folders[^1];
+    }
 
     private static string LinkOf(BatchStatus batch) => $"/batches/{batch.Id}";
 
