@@ -72,7 +72,7 @@ internal sealed class TaskPlanner(AlignOptions options, List<string> files, Clus
     private Recipe Draft(TaskRecipe task) => RecipeFile.With(new Recipe
     {
         Name = "examples",
-        Revision = Revisions.Sixth,
+        Revision = Revisions.Seventh,
         Task = task,
         Data = files is [var only] ? new() { Pairs = only }
             : new() { Sources = files.ConvertAll(file => new DataSource { Path = file }) },

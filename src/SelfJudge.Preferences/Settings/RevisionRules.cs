@@ -98,5 +98,11 @@ internal readonly record struct RevisionRules(int Number)
     /// <summary>A named system column that no row has is an error, not a note.</summary>
     public bool RequiresNamedColumns => Number >= Revisions.Sixth;
 
+    /// <summary>A continued run is also rejected if it is clearly worse than the best run of its line.</summary>
+    public bool GuardsLine => Number >= Revisions.Seventh;
+
+    /// <summary>A task's judge knows the sheet's columns, and reads each value whole.</summary>
+    public bool ReadsCells => Number >= Revisions.Seventh;
+
     public bool IsEarlierThan(RevisionRules other) => Number < other.Number;
 }

@@ -27,6 +27,9 @@ public static class Revisions
     /// <summary>A continued run inherits its line's prompts and drift watch.</summary>
     public const int Sixth = 6;
 
+    /// <summary>A task's rows are judged cell by cell, and a line of runs is held to its best one.</summary>
+    public const int Seventh = 7;
+
     /// <summary>The newest rules.</summary>
-    public const int Latest = Sixth;
+    public const int Latest = Seventh;
 }

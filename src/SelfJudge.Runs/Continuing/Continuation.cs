@@ -65,7 +65,8 @@ internal sealed class Continuation(RunFolder run)
         var inherited = Earlier.AllStages.Where(s => ancestors.Contains(s.Name)).Append(Last with { Name = Policy });
         return Earlier with
         {
-            Revision = Revisions.Latest,
+            // A line keeps the rules that it began with. Those of revision 6 are the first that know lines.
+            Revision = Math.Max(Earlier.Revision, Revisions.Sixth),
             // Random initial weights are made from the seed.
             Seed = Earlier.Model.Path is null ? Earlier.Seed : unchecked(Earlier.Seed + 1),
             Continues = new()
