@@ -1,7 +1,5 @@
 using SelfJudge.Answering;
-using SelfJudge.Answering.Graders;
 using SelfJudge.Hosting.Recipes;
-using SelfJudge.Hosting.Sessions;
 using SelfJudge.Modeling.Checkpoints;
 using SelfJudge.Preferences.Data;
 using SelfJudge.Preferences.Methods;
@@ -12,7 +10,7 @@ using SelfJudge.Runs.Reporting;
 namespace SelfJudge.Hosting.Aligning;
 
 /// <summary>Fits the recipe of <c>align</c> to the model, the machine and the time. What the user has set stays.</summary>
-internal sealed class AlignPlanner(TrainingData data, DeviceChoice device, RecipeOverrides settings)
+internal sealed class AlignPlanner(TrainingData data, PlanMachine machine, RecipeOverrides settings)
 {
     // The recipe's learning rates were chosen at this hidden size. Wider models need lower ones, about in proportion.
     private const double TunedWidth = 576;
@@ -21,7 +19,7 @@ internal sealed class AlignPlanner(TrainingData data, DeviceChoice device, Recip
 
     private const int ManyPasses = 10;
 
-    private readonly PlanTarget _target = RunPreflight.TargetOf(device);
+    private readonly PlanTarget _target = machine.Target;
 
     /// <summary>Whether it may leave out the control, and add JSFT.</summary>
     public bool ChoosesStages { get; init; }
@@ -90,17 +88,14 @@ internal sealed class AlignPlanner(TrainingData data, DeviceChoice device, Recip
     }
 
     /// <summary>Measures this machine, and sizes the recipe for what is left of the time.</summary>
-    /// <param name="spent">The time since planning began.</param>
     /// <exception cref="UserError">The time is too short.</exception>
-    public async Task<Recipe> WithinTime(Recipe recipe, TimeSpan time, Func<TimeSpan> spent,
-        CancellationToken cancellation)
+    public async Task<Recipe> WithinTime(Recipe recipe, TimeSpan time, CancellationToken cancellation)
     {
         Notes.Say("measuring this machine's speed");
-        var speeds = await RunSpeeds.Measure(recipe, data, _target.Host, TimingShare * time, cancellation);
+        var speeds = await machine.Measure(recipe, data, TimingShare * time, cancellation);
         (recipe, speeds) = WithJsft(recipe, speeds, time);
-        speeds = await WithGraders(recipe, speeds, cancellation);
         var budget = Budget(speeds);
-        recipe = budget.Fit(recipe, time, spent());
+        recipe = budget.Fit(recipe, time, machine.Spent);
         if (Enlarges)
         {
             // JSFT may have been added since the memory was planned.
@@ -117,22 +112,6 @@ internal sealed class AlignPlanner(TrainingData data, DeviceChoice device, Recip
             Notes.Say($"warning: that makes {passes:N0} passes over {data.PromptCount:N0} prompts, so the model may "
                 + "learn only these: give more prompts, or less --time");
         return recipe;
-    }
-
-    // A teacher is not timed, because each of its verdicts is a label that the user pays for.
-    private async Task<RunSpeeds> WithGraders(Recipe recipe, RunSpeeds speeds, CancellationToken cancellation)
-    {
-        var graded = recipe.Stages.Where(stage => stage.Spec.IsRollout && recipe.JudgeOf(stage).Kind == GraderSum.Kind).ToList();
-        if (graded.Count == 0 || recipe.Judge.Graders.Where(grader => grader.IsDefined).ToList() is not [_, ..] defined)
-            return speeds;
-        using var graders = new GraderSet(defined);
-        var each = await graders.SecondsPerPrompt(data.Prompt(0), graded[0].Samples, cancellation);
-        Notes.Say($"the grader takes {Amounts.Time(each)} for a prompt");
-        return speeds with
-        {
-            Steps = recipe.Stages.ToDictionary(s => s.Name, s => speeds.Steps[s.Name] + (graded.Contains(s) ? s.Prompts * each : 0)),
-            Answer = speeds.Answer + each,
-        };
     }
 
     // JSFT is tried beside the probe if it and the control can each go through all pairs, at about the same cost per pair.

@@ -12,12 +12,11 @@ using SelfJudge.World;
 namespace SelfJudge.Hosting.Aligning;
 
 /// <summary>Chooses the recipe that a user's options ask for, and has it fitted to the machine and the time.</summary>
-internal sealed class Alignment(AlignOptions options, ClusterAddress? cluster, DeviceChoice device)
+internal sealed class Alignment(AlignOptions options, ClusterAddress? cluster, PlanMachine machine)
 {
     // For answers of the finished model. Training samples are shorter, to save time.
     private const int WholeAnswer = 512;
 
-    private readonly long _began = WallClock.Time.GetTimestamp();
     private readonly string[] _settings = [.. options.AllSettings()];
     private readonly FeedbackChoice _feedback = options.Feedback;
 
@@ -37,11 +36,11 @@ internal sealed class Alignment(AlignOptions options, ClusterAddress? cluster, D
     public async Task<Recipe> Plan(CancellationToken cancellation)
     {
         if (Earlier is { Earlier.Task: not null } taught)
-            return await new CorrectionPlanner(taught, options, Files).Plan(device, cancellation);
+            return await new CorrectionPlanner(taught, options, Files).Plan(machine, cancellation);
         var hasOwnLayout = options.Recipe is not null || new RecipeOverrides(options.Settings).Has("data.columns");
         if (options.Fill is not null
             || HasPairs && !hasOwnLayout && Files.TrueForAll(f => TaskRows.HoldsExamples(f, options.Columns)))
-            return await new TaskPlanner(options, Files, cluster, device).Plan(cancellation);
+            return await new TaskPlanner(options, Files, cluster, machine).Plan(cancellation);
         if (HasPairs && !hasOwnLayout && options.Columns is null
             && TaskRows.ColumnsOfUnknownTable(Files[0]) is [_, _, ..] columns)
             throw new UserError($"{Files[0]} has the columns {string.Join(", ", columns)}. For examples, name the "
@@ -67,7 +66,7 @@ internal sealed class Alignment(AlignOptions options, ClusterAddress? cluster, D
 
     private async Task<Recipe> Fit(Recipe recipe, TrainingData data, string? shipped, CancellationToken cancellation)
     {
-        var planner = new AlignPlanner(data, device, Overrides)
+        var planner = new AlignPlanner(data, machine, Overrides)
         {
             ChoosesStages = shipped == "align-probe",
             ChoosesSizes = shipped is not null && recipe.Rules.SizesForCard,
@@ -80,7 +79,7 @@ internal sealed class Alignment(AlignOptions options, ClusterAddress? cluster, D
         if (cluster is not null)
             Notes.Say("the time is planned by this machine's speed; on faster model hosts the run ends sooner");
         var time = options.Time ?? TimeSpan.FromHours(1);
-        return await planner.WithinTime(recipe, time, () => WallClock.Time.GetElapsedTime(_began), cancellation);
+        return await planner.WithinTime(recipe, time, cancellation);
     }
 
     // Null if the run needs a time to know its size.

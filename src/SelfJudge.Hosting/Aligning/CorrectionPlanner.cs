@@ -1,6 +1,5 @@
 using SelfJudge.Answering;
 using SelfJudge.Hosting.Recipes;
-using SelfJudge.Hosting.Sessions;
 using SelfJudge.Preferences.Data;
 using SelfJudge.Preferences.Data.Tasks;
 using SelfJudge.Preferences.Methods;
@@ -21,7 +20,7 @@ internal sealed class CorrectionPlanner(Continuation earlier, AlignOptions optio
 
     private string Name => earlier.Run.Name;
 
-    public async Task<Recipe> Plan(DeviceChoice device, CancellationToken cancellation)
+    public async Task<Recipe> Plan(PlanMachine machine, CancellationToken cancellation)
     {
         CheckOptions();
         var draft = WithSettings(earlier.Next(needsWinner: true));
@@ -34,7 +33,7 @@ internal sealed class CorrectionPlanner(Continuation earlier, AlignOptions optio
             Stages = [Sized(draft.Stages[0], data)],
         });
         var time = new TaskTime(data, new RecipeOverrides(_settings), options.Time);
-        return await time.Fit(EpochSteps.Resolve(recipe, data), device, cancellation);
+        return await time.Fit(EpochSteps.Resolve(recipe, data), machine, cancellation);
     }
 
     private Recipe WithSettings(Recipe recipe) => RunRecipe.Resolve(

@@ -15,7 +15,7 @@ namespace SelfJudge.Hosting.Aligning;
 
 /// <summary>Makes the recipe of a run that learns a task from examples, and tells the user what it will do.</summary>
 internal sealed class TaskPlanner(AlignOptions options, List<string> files, ClusterAddress? cluster,
-    DeviceChoice device)
+    PlanMachine machine)
 {
     private const int EpochsOfTexts = 3, EpochsOfOthers = 10, EnoughSteps = 400;
     private const int MostUntimedSteps = 64, MostPasses = 3, ShownCharacters = 300;
@@ -39,10 +39,10 @@ internal sealed class TaskPlanner(AlignOptions options, List<string> files, Clus
         AdapterLayers.Check(recipe);
         data = TaskFit.Read(recipe);
         Announce(recipe, data, leftOut);
-        var planner = new AlignPlanner(data, device, Overrides);
+        var planner = new AlignPlanner(data, machine, Overrides);
         recipe = planner.WithRates(EpochSteps.Resolve(recipe, data));
         recipe = cluster is null ? await planner.WithinMemory(recipe, cancellation) : recipe;
-        return await new TaskTime(data, Overrides, options.Time).Fit(recipe, device, cancellation);
+        return await new TaskTime(data, Overrides, options.Time).Fit(recipe, machine, cancellation);
     }
 
     /// <summary>The first given option that means nothing for a task; null if there is none.</summary>

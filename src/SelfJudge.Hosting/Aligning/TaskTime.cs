@@ -1,10 +1,7 @@
 using SelfJudge.Answering;
-using SelfJudge.Hosting.Recipes;
-using SelfJudge.Hosting.Sessions;
 using SelfJudge.Preferences.Data.Tasks;
 using SelfJudge.Preferences.Methods;
 using SelfJudge.Preferences.Recipes;
-using SelfJudge.Runs.Planning;
 using SelfJudge.Runs.Reporting;
 
 namespace SelfJudge.Hosting.Aligning;
@@ -19,10 +16,9 @@ internal sealed class TaskTime(ExampleData data, RecipeOverrides settings, TimeS
     private static readonly TimeSpan Measuring = TimeSpan.FromSeconds(2);
 
     /// <exception cref="UserError">The time is too short.</exception>
-    public async Task<Recipe> Fit(Recipe recipe, DeviceChoice device, CancellationToken cancellation)
+    public async Task<Recipe> Fit(Recipe recipe, PlanMachine machine, CancellationToken cancellation)
     {
-        var host = RunPreflight.TargetOf(device).Host;
-        var speeds = await RunSpeeds.Measure(recipe, data, host, Measuring, cancellation);
+        var speeds = await machine.Measure(recipe, data, Measuring, cancellation);
         var blank = recipe.Task!.Fill is null ? 0 : data.Rows.Count(row => row.Given is null);
         var answering = (2 * data.HeldOut.Count + blank) * speeds.Answer;
         double Seconds(StageRecipe stage) => stage.Steps * speeds.Steps[stage.Name];

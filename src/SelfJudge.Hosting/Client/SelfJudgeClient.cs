@@ -57,8 +57,11 @@ public sealed class SelfJudgeClient : IAsyncDisposable
 
     /// <summary>The recipe that <see cref="AlignAsync"/> would run. It trains nothing.</summary>
     public Task<Recipe> PlanAsync(AlignOptions options, IProgress<RunUpdate>? progress = null,
-        CancellationToken cancellation = default) =>
-        LibraryCall.Run(() => new Alignment(options, _cluster, _device).Plan(cancellation), progress, cancellation);
+        CancellationToken cancellation = default) => LibraryCall.Run(() =>
+    {
+        var machine = new PlanMachine(RunPreflight.TargetOf(_device));
+        return new Alignment(options, _cluster, machine).Plan(cancellation);
+    }, progress, cancellation);
 
     /// <summary>Plans a run and starts it, as <c>selfjudge align</c> does.</summary>
     public Task<RunHandle> AlignAsync(AlignOptions options, IProgress<RunUpdate>? progress = null,

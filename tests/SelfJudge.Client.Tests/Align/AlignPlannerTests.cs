@@ -20,7 +20,7 @@ public sealed class AlignPlannerTests
     public void Few_pairs_get_a_control_only_if_a_setting_is_for_it(string setting, bool hasControl)
     {
         var data = RecipeData.Load(new DataRecipe { WorldPairs = 20 }, 1);
-        var planner = new AlignPlanner(data, new("cpu", default), new([setting])) { ChoosesStages = true };
+        var planner = new AlignPlanner(data, new FixedMachine(), new([setting])) { ChoosesStages = true };
         Assert.Equal(hasControl, planner.ForLabels(Recipe).Control is not null);
     }
 

@@ -1,0 +1,58 @@
+# note: FOLDER/model has no chat_template, so its prompts use the dialogue template 'paper'; in a recipe: model.dialogue_template names another: world, paper, paper-ultrafeedback, plain, llama-2-chat, llama-3, chatml, zephyr, or the path of a template file
+# the probe of FOLDER/model goes on judging, with its 50 labelled pairs; --judge-form pairwise drops it
+# data: 200 rows read, 200 kept
+# measuring this machine's speed
+# plan for 60 min at most; it takes about 60 min:
+#   probe: 180 more pairs, 18 s
+#   Graded: 506 steps on 4,048 prompts, 59 min
+#   checks of the judge and evaluation: 29 s
+# warning: that makes 22 passes over 180 prompts, so the model may learn only these: give more prompts, or less --time
+name: graded
+revision: 3
+data:
+  pairs: FOLDER/pairs.csv
+model:
+  path: FOLDER/model
+  dialogue_template: paper
+  max_length: 1024
+judge:
+  templates:
+  - hh-helpful-pointwise
+  form: probe
+  probe:
+    reader: REPOSITORY/tests/data/llama
+    from: FOLDER/model
+    relevance: 0.25
+    pairs: 16155
+  held_out_pairs: 269
+sampling:
+  temperature: 0.8
+  max_new_tokens: 128
+stages:
+- name: Graded
+  method: self-judge
+  steps: 506
+  learning_rate: 0.0003
+  warmup: 0.1
+  optimizer:
+    beta2: 0.98
+    max_tokens_per_batch: 1024
+    share_prefixes: true
+  adapter:
+    r: 16
+    alpha: 32
+    targets:
+    - q_proj
+    - k_proj
+    - v_proj
+    - o_proj
+    - gate_proj
+    - up_proj
+    - down_proj
+  prompts: 8
+  samples: 4
+  triplets: best-against-worst
+  checkpoint_every: 2
+evaluation:
+  baseline: start
+  prompts: 200

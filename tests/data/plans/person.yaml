@@ -1,0 +1,53 @@
+# note: REPOSITORY/tests/data/llama has no chat_template, so its prompts use the dialogue template 'paper'; in a recipe: model.dialogue_template names another: world, paper, paper-ultrafeedback, plain, llama-2-chat, llama-3, chatml, zephyr, or the path of a template file
+# data: 200 rows read, 200 kept
+name: graded
+revision: 5
+data:
+  pairs: FOLDER/it's, new.csv
+model:
+  path: REPOSITORY/tests/data/llama
+  dialogue_template: paper
+  max_length: 1024
+judge:
+  templates:
+  - hh-helpful-pointwise
+  form: probe
+sampling:
+  temperature: 0.8
+  max_new_tokens: 64
+answer_tokens: 512
+rollout:
+  shards: 0
+stages:
+- name: Graded
+  method: self-judge
+  steps: 24
+  learning_rate: 0.0004
+  schedule: cosine
+  warmup: 0.05
+  optimizer:
+    beta1: 0.7
+    beta2: 0.98
+    max_tokens_per_batch: 1024
+    share_prefixes: true
+  adapter:
+    r: 16
+    alpha: 32
+    targets:
+    - q_proj
+    - k_proj
+    - v_proj
+    - o_proj
+    - gate_proj
+    - up_proj
+    - down_proj
+  prompts: 8
+  samples: 4
+  triplets: best-against-worst
+  teacher:
+    grader: me
+    labels: 20
+  checkpoint_every: 2
+evaluation:
+  baseline: start
+  prompts: 50
