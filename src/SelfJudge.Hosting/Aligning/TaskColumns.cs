@@ -7,22 +7,25 @@ using SelfJudge.Runs.Reporting;
 namespace SelfJudge.Hosting.Aligning;
 
 /// <summary>Finds the columns of a task in a user's files.</summary>
-internal static class TaskColumns
+internal sealed class TaskColumns(AlignOptions options, List<string> files)
 {
+    /// <summary>The rows of the files that need not be read again.</summary>
+    public Dictionary<string, List<SourceRow>> Sheets { get; } = [];
+
     /// <returns>The task, and each column that it leaves out, with the reason.</returns>
     /// <exception cref="DataException">A named column is not there.</exception>
-    public static (TaskRecipe Task, List<string> LeftOut) Of(AlignOptions options, List<string> files)
+    public (TaskRecipe Task, List<string> LeftOut) Choose()
     {
         if (options.Fill is null)
         {
             var named = (options.Columns ?? TaskRows.UsualColumns(files[0]))?.Prompt;
             return (new() { From = named is null or "prompt" ? [] : [named], System = options.System }, []);
         }
-        var rows = files.SelectMany(file => SheetRows.Whole(file, new DataReport(), options.Fill)).ToList();
+        var rows = files.SelectMany(file => Read(file, options.Fill)).ToList();
         var columns = SheetRows.ColumnsOf(rows);
         var fill = SheetRows.Require(files[0], columns, options.Fill, "name one of them with --fill");
-        var values = rows.ConvertAll(row => row.Value!.Value);
-        CheckCount(files[0], values.Count(row => TaskRecipe.CellOf(row, fill) != ""));
+        var values = rows.ConvertAll(row => new RowCells(row.Value!.Value));
+        CheckCount(files[0], values.Count(row => row[fill] != ""));
         var choice = new RecordColumns(values, fill);
         var added = ResultColumns.AddedTo(columns).ToHashSet();
         var reasons = columns.Except([fill]).ToDictionary(column => column,
@@ -44,5 +47,14 @@ internal static class TaskColumns
         if (examples < Fewest)
             throw new UserError($"{file}: too few examples: {Amounts.Count(examples, "row has", "rows have")} an "
                 + $"answer. Fill in at least {Fewest} different rows; about 80 work well");
+    }
+
+    private List<SourceRow> Read(string file, string fill)
+    {
+        var report = new DataReport();
+        var rows = SheetRows.Whole(file, report, fill).ToList();
+        if (SheetRows.AreCertain(rows, report, fill))
+            Sheets[file] = rows;
+        return rows;
     }
 }

@@ -27,17 +27,19 @@ internal sealed class TaskPlanner(AlignOptions options, List<string> files, Clus
     public async Task<Recipe> Plan(CancellationToken cancellation)
     {
         CheckOptions();
-        var (task, leftOut) = TaskColumns.Of(options, files);
+        var columns = new TaskColumns(options, files);
+        var (task, leftOut) = columns.Choose();
         var draft = Draft(task);
-        var data = new ExampleData(draft);
+        var rows = TaskRows.Read(draft.Task!, draft.Data, columns.Sheets);
+        var data = new ExampleData(draft, null, rows);
         if (Corrections.Describe(data.Rows) is { } found)
             Notes.Tell($"found: {found}");
-        TaskColumns.CheckCount(files[0], data.Examples.DistinctBy(e => ExampleData.KeyOf(e.Prompt)).Count());
+        TaskColumns.CheckCount(files[0], data.Examples.DistinctBy(example => example.Key).Count());
         draft = WithStages(ForExamples(RunRecipe.Resolve(draft, isPlan: false), data.Examples), data);
         var recipe = RunRecipe.Resolve(RecipeFile.With(draft, "align", _settings), isPlan: false);
         recipe = options.TopLayers ? AdapterLayers.AboveProbe(recipe) : recipe;
         AdapterLayers.Check(recipe);
-        data = TaskFit.Read(recipe);
+        data = TaskFit.Read(recipe, rows);
         Announce(recipe, data, leftOut);
         var planner = new AlignPlanner(data, machine, Overrides);
         recipe = planner.WithRates(EpochSteps.Resolve(recipe, data));

@@ -26,9 +26,9 @@ internal static class TaskFit
     }
 
     /// <exception cref="DataException">A row is wrong or too long.</exception>
-    public static ExampleData Read(Recipe recipe)
+    public static ExampleData Read(Recipe recipe, TaskRows? rows = null)
     {
-        var data = new ExampleData(recipe, TaskLogs.Inherited(recipe));
+        var data = new ExampleData(recipe, TaskLogs.Inherited(recipe), rows);
         data.Check(recipe);
         ModelFolder.Check(recipe.Model.Path!, recipe.Model.DialogueTemplate);
         var encoder = EncoderOf(recipe);

@@ -1,5 +1,5 @@
 using System.Text.Json;
-using SelfJudge.Preferences.Tasks;
+using SelfJudge.Preferences.Data.Tasks;
 
 namespace SelfJudge.Preferences.Data;
 
@@ -71,7 +71,7 @@ internal static class Corrections
     private static IEnumerable<(string Hash, bool HasDoubt, bool IsOk)> MarksOf(JsonElement row) =>
         from column in ResultColumns.All(row, ResultColumns.Hash)
         let prefix = column[..^ResultColumns.Hash.Length]
-        let check = TaskRecipe.CellOf(row, prefix + ResultColumns.Check).TrimEnd('.', '!').ToUpperInvariant()
-        select (TaskRecipe.CellOf(row, column), TaskRecipe.CellOf(row, prefix + ResultColumns.Doubt) != "",
-            check is "OK" or "OKAY" or "O.K");
+        let cells = new RowCells(row)
+        let check = cells[prefix + ResultColumns.Check].TrimEnd('.', '!').ToUpperInvariant()
+        select (cells[column], cells[prefix + ResultColumns.Doubt] != "", check is "OK" or "OKAY" or "O.K");
 }

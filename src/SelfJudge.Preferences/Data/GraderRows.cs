@@ -14,7 +14,7 @@ internal static class GraderRows
     private static string JsonOf(SourceRow row, int revision, DataReport report)
     {
         var read = row.Value!.Value;
-        var original = row.Original!.Value;
+        var original = row.Original!.Value.ByColumn();
         var typed = row.Types?.Typed.Where(column => !column.Equals("prompt", StringComparison.OrdinalIgnoreCase)).ToList() ?? [];
         if (typed.Count > 0 && !new RevisionRules(revision).TypesGraderColumns)
         {
@@ -27,15 +27,16 @@ internal static class GraderRows
             report.Note($"\"{column}\" is a text here, unlike in most rows, so graders get the whole column as text", place);
 
         // A column that a layout reads has been put into lower case. Graders find it under both names.
-        var recased = original.EnumerateObject().Where(column => !read.Has(column.Name)).ToList();
+        var names = read.Columns().ToHashSet();
+        var recased = original.Keys.Except(names).ToList();
         if (typed.Count + recased.Count == 0)
             return read.GetRawText();
         var columns = JsonObject.Create(read)!;
         foreach (var column in recased)
-            columns[column.Name] = columns[column.Name.ToLowerInvariant()]?.DeepClone();
+            columns[column] = columns[column.ToLowerInvariant()]?.DeepClone();
         foreach (var column in typed)
-            foreach (var name in new[] { column, read.Has(column) ? column : column.ToLowerInvariant() })
-                columns[name] = row.Types!.ValueOf(column, $"{original.Value(column)}");
+            foreach (var name in new[] { column, names.Contains(column) ? column : column.ToLowerInvariant() })
+                columns[name] = row.Types!.ValueOf(column, $"{original.GetValueOrDefault(column)}");
         return columns.ToJsonString();
     }
 }

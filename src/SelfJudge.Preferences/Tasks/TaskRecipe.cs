@@ -1,6 +1,6 @@
 using System.Text.Json;
 using SelfJudge.Preferences.Data;
-using SelfJudge.Preferences.Serialization;
+using SelfJudge.Preferences.Data.Tasks;
 using SelfJudge.Preferences.Settings;
 using SelfJudge.Preferences.Templates;
 
@@ -51,19 +51,10 @@ public sealed record TaskRecipe
     internal static string? NameIn(IReadOnlyCollection<string> columns, string column) =>
         columns.Contains(column) ? column : columns.FirstOrDefault(name => Columns.Equals(name, column));
 
-    /// <summary>A cell's text; empty if the row lacks it.</summary>
-    internal static string CellOf(JsonElement row, string column) =>
-        row.Value(NameIn(row.Columns(), column) ?? column) switch
-        {
-            null => "",
-            { ValueKind: JsonValueKind.String } text => text.GetString()!.ReplaceLineEndings("\n").Trim(),
-            { } value => JsonSerializer.Serialize(value, JsonStyle.Unescaped),
-        };
-
     /// <summary>A row as the model sees it. A single column needs no name.</summary>
-    internal string RecordOf(JsonElement row) => From is [var only] ? CellOf(row, only)
+    internal string RecordOf(RowCells row) => From is [var only] ? row[only]
         : string.Join("; ", from column in From
-                            let cell = CellOf(row, column)
+                            let cell = row[column]
                             where cell != ""
                             select $"{column}: {cell}");
 
@@ -78,11 +69,12 @@ public sealed record TaskRecipe
         if (Fill is null || AnswerShapes.JsonOf(prompt[^1].Content) is not { ValueKind: JsonValueKind.Object } row
             || From is [var only] && NameIn(row.Columns(), only) is null)
             return WithSystem(prompt);
+        var record = RecordOf(new(row));
         // An empty cell may be left out, so only a stranger in its place shows that a name is misspelled.
         var strangers = row.Columns().Except([.. From, .. Ignored, Fill], Columns).ToList();
-        if (strangers.Count > 0 && From.Except(row.Columns(), Columns).Any() || RecordOf(row) == "")
+        if (strangers.Count > 0 && From.Except(row.Columns(), Columns).Any() || record == "")
             throw new ArgumentException((strangers is [var first, ..] ? $"the model knows no column \"{first}\""
                 : "the row is empty") + $": give a row with {string.Join(", ", From)}");
-        return WithSystem([.. prompt.SkipLast(1), prompt[^1] with { Content = RecordOf(row) }]);
+        return WithSystem([.. prompt.SkipLast(1), prompt[^1] with { Content = record }]);
     }
 }

@@ -80,7 +80,8 @@ public sealed class ExampleDataTests : IDisposable
             [column] = string.Format(CultureInfo.InvariantCulture, cell, n, 37 * n * n),
             ["text"] = $"This is the XR-{n}.",
         }));
-        Assert.Equal(reason, new RecordColumns([.. rows], "text").ReasonToLeaveOut(column));
+        var columns = new RecordColumns([.. rows.Select(row => new RowCells(row))], "text");
+        Assert.Equal(reason, columns.ReasonToLeaveOut(column));
     }
 
     [Theory]

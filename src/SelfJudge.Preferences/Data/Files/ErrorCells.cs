@@ -9,7 +9,7 @@ internal static class ErrorCells
         ["#N/A", "#REF!", "#DIV/0!", "#VALUE!", "#NAME?", "#NUM!", "#NULL!", "#SPILL!", "#CALC!", "#ERROR!"];
 
     /// <summary>Describes the first such cell among the columns that are read; null if there is none.</summary>
-    public static string? Find(JsonElement row, Func<string, bool> isRead) =>
-        row.Columns().Find(column => isRead(column) && Errors.Contains($"{row.Value(column)}")) is { } wrong
-            ? $"\"{wrong}\" holds the error {row.Value(wrong)}" : null;
+    public static string? Find(JsonElement row, Func<string, bool> isRead) => row.ValueKind != JsonValueKind.Object
+        ? null : row.EnumerateObject().Where(cell => isRead(cell.Name) && Errors.Contains($"{cell.Value}"))
+            .Select(cell => $"\"{cell.Name}\" holds the error {cell.Value}").FirstOrDefault();
 }

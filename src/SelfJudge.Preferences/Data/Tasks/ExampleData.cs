@@ -6,21 +6,10 @@ using SelfJudge.Preferences.Templates;
 
 namespace SelfJudge.Preferences.Data.Tasks;
 
-/// <summary>A prompt with a person's answer.</summary>
-/// <param name="Place">Its file and row.</param>
-/// <param name="Row">That row as graders get it.</param>
-internal sealed record TaskExample(IReadOnlyList<Turn> Prompt, string Answer, string Place, string? Row,
-    bool IsHeldOut = false)
-{
-    public Description ToDescription() => new(Prompt[^1].Content, Answer);
-
-    public IReadOnlyList<Turn> WithRow() => [.. Prompt.SkipLast(1), Prompt[^1] with { Row = Row }];
-}
-
 /// <summary>The data of a task: examples, of which some are held out, and prompts for self-play.</summary>
 internal sealed class ExampleData : TrainingData
 {
-    private const int MostHeldOut = 200, MostForDrafts = 64;
+    private const int MostForDrafts = 64;
 
     // A run that learns corrections repeats this many earlier examples, or as many as there are new ones.
     private const int RepeatedInSelfPlay = 32, RepeatedInSft = 400;
@@ -39,25 +28,26 @@ internal sealed class ExampleData : TrainingData
         Examples = inherited.ConvertAll(e => e with { IsHeldOut = e.IsHeldOut && !played.Contains(KeyOf(e.Prompt)) });
     }
 
-    /// <summary>Reads a recipe's files.</summary>
     /// <param name="inherited">The examples of the run that this one continues.</param>
+    /// <param name="rows">The rows of the recipe's files; null to read them.</param>
     /// <exception cref="DataException">A file is wrong.</exception>
-    public ExampleData(Recipe recipe, List<TaskExample>? inherited = null)
+    public ExampleData(Recipe recipe, List<TaskExample>? inherited = null, TaskRows? rows = null)
     {
         _recipe = recipe;
-        var data = recipe.Data;
-        var files = data.Sources.Select(source => source.Path).Prepend(data.Pairs).OfType<string>();
-        Rows = [.. files.SelectMany(file => TaskRows.Examples(file, recipe.Task!, data, Report))];
+        var task = recipe.Task!;
+        rows ??= TaskRows.Read(task, recipe.Data);
+        Report = rows.Report;
+        Rows = rows.OfExamples.ConvertAll(row => row with { Prompt = task.WithSystem(row.Prompt) });
         Corrections.CheckHashes(Rows, isContinued: inherited is not null);
         var isExample = Rows.Where(IsUsable)
             .ToLookup(row => row is { Given: not null, Author: not Authorship.Unchecked });
-        List<TaskExample> given =
-            [.. isExample[true].Select(row => new TaskExample(row.Prompt, row.Given!, row.Place, row.Prompt[^1].Row))];
-        Added = inherited is null ? null : [.. given.ExceptBy(inherited.Select(ContentOf), ContentOf)];
-        Examples = inherited is null ? Split(given) : Merge(inherited, Added!);
-        var more = data.Prompts is null ? [] : TaskRows.Prompts(data.Prompts, recipe.Task!, Report, null, true);
-        var prompts = isExample[false].Concat(more.Where(IsUsable))
-            .Select(row => row.Prompt).ExceptBy(HeldOutPrompts.Select(KeyOf), KeyOf).ToList();
+        var given = isExample[true].Select(TaskExample.Of).ToList();
+        if (inherited is null)
+            Examples = ExampleSets.Split(given, task, recipe.Seed);
+        else
+            (Examples, Added) = ExampleSets.Merge(inherited, given);
+        var prompts = isExample[false].Concat(rows.OfPrompts.Where(IsUsable))
+            .Select(row => task.WithSystem(row.Prompt)).ExceptBy(HeldOutPrompts.Select(KeyOf), KeyOf).ToList();
         // Learning only the corrections would undo what self-play has gained.
         if (inherited is not null)
             prompts.AddRange(Learned.TakeLast(FewestPrompts - prompts.Count).Select(example => example.WithRow()));
@@ -123,15 +113,6 @@ internal sealed class ExampleData : TrainingData
 
     private static bool IsUsable(PromptRow row) => row.Error is null && row.Prompt[^1].Content != "";
 
-    private static (string Input, string Answer) ContentOf(TaskExample e) => (KeyOf(e.Prompt), e.Answer);
-
-    // A correction replaces earlier examples of its input, and is always learned.
-    private static List<TaskExample> Merge(List<TaskExample> inherited, List<TaskExample> added)
-    {
-        var replaced = added.Select(example => KeyOf(example.Prompt)).ToHashSet();
-        return [.. inherited.Where(example => !replaced.Contains(KeyOf(example.Prompt))), .. added];
-    }
-
     private List<TaskExample> Taught()
     {
         if (Added is null)
@@ -140,21 +121,5 @@ internal sealed class ExampleData : TrainingData
         new CounterRandom(Seeds.Derive(_recipe.Seed, "repeated")).Shuffle(earlier);
         var repeated = _recipe.Stages[0].Spec.IsRollout ? RepeatedInSelfPlay : RepeatedInSft;
         return [.. Added, .. earlier.Take(Math.Max(repeated, Added.Count))];
-    }
-
-    private List<TaskExample> Split(List<TaskExample> examples)
-    {
-        var records = examples.GroupBy(example => KeyOf(example.Prompt)).ToList();
-        var shuffled = CounterRandom.Permutation(records.Count, Seeds.Derive(_recipe.Seed, "split"))
-            .Select(i => records[i]);
-        // Labels are held out by their shares, and each keeps an example to be learned from.
-        if (_recipe.Task!.Answers == AnswerKind.Label)
-            shuffled = from label in shuffled.GroupBy(record => record.First().Answer)
-                       from record in label.Skip(1).Index()
-                       orderby (record.Index + 1.0) / label.Count()
-                       select record.Item;
-        var count = Math.Min(MostHeldOut, (int)Math.Round(_recipe.Task.HeldOut * records.Count));
-        var heldOut = shuffled.Take(count).Select(record => record.Key).ToHashSet();
-        return examples.ConvertAll(example => example with { IsHeldOut = heldOut.Contains(KeyOf(example.Prompt)) });
     }
 }

@@ -1,13 +1,11 @@
-using System.Text.Json;
 using System.Text.RegularExpressions;
-using SelfJudge.Preferences.Tasks;
 
 namespace SelfJudge.Preferences.Data.Tasks;
 
 /// <summary>Chooses the columns of a sheet from which its answers are written.</summary>
-internal sealed partial class RecordColumns(List<JsonElement> rows, string fill)
+internal sealed partial class RecordColumns(List<RowCells> rows, string fill)
 {
-    private readonly ILookup<bool, JsonElement> _isFilled = rows.ToLookup(row => TaskRecipe.CellOf(row, fill) != "");
+    private readonly ILookup<bool, RowCells> _isFilled = rows.ToLookup(row => row[fill] != "");
 
     /// <summary>Why a column does not belong in the record; null if it does.</summary>
     public string? ReasonToLeaveOut(string column)
@@ -19,13 +17,13 @@ internal sealed partial class RecordColumns(List<JsonElement> rows, string fill)
         if (_isFilled[false].Count() >= 5 && ofExamples.Count == cells.Count
             && 2 * ofExamples.Count > _isFilled[true].Count())
             return "empty in the rows to fill";
-        var mentions = _isFilled[true].Count(row => TaskRecipe.CellOf(row, column) is [_, _, _, ..] cell
-            && TaskRecipe.CellOf(row, fill).Contains(cell, StringComparison.Ordinal));
+        var mentions = _isFilled[true].Count(row => row[column] is [_, _, _, ..] cell
+            && row[fill].Contains(cell, StringComparison.Ordinal));
         return IsId(column, cells) && 2 * mentions < ofExamples.Count ? "an id" : null;
     }
 
-    private static List<string> CellsOf(IEnumerable<JsonElement> some, string column) =>
-        [.. some.Select(row => TaskRecipe.CellOf(row, column)).Where(cell => cell != "")];
+    private static List<string> CellsOf(IEnumerable<RowCells> some, string column) =>
+        [.. some.Select(row => row[column]).Where(cell => cell != "")];
 
     // Amounts differ in every row too, so plain numbers must count up.
     private static bool IsId(string column, List<string> cells)

@@ -22,6 +22,13 @@ internal static class SheetRows
                         : throw new DataException($"{row.Place}: {row.Problem ?? "write each row as a JSON object"}");
     }
 
+    /// <summary>Whether rows that were found by one column would be the same if more columns were known.</summary>
+    /// <remarks>Known columns choose the sheet and the header, and tell comments from short rows.</remarks>
+    public static bool AreCertain(List<SourceRow> rows, DataReport report, string column) =>
+        report is { Notes: [], Read: 0 }
+        && rows.GroupBy(row => row.File).All(file => ColumnsOf(file).Contains(column, TaskRecipe.Columns))
+        && !rows.Exists(row => row.Value!.Value.EnumerateObject().Take(1).Any(cell => $"{cell.Value}" is ['#', ..]));
+
     /// <summary>Rows of JSON may leave out their empty cells, so all rows are looked at.</summary>
     public static List<string> ColumnsOf(IEnumerable<SourceRow> rows) =>
         [.. rows.SelectMany(row => row.Value!.Value.Columns()).Distinct()];
@@ -33,20 +40,24 @@ internal static class SheetRows
             : $"{path}: there is no column \"{column}\", only {string.Join(", ", columns.Take(30))}: {advice}");
 
     /// <summary>Each row with its record as the prompt.</summary>
+    /// <param name="rows">The file's rows, if they are in memory. A batch may be too large for that.</param>
     /// <exception cref="DataException">A row is malformed, or the table lacks a column of the record.</exception>
-    public static IEnumerable<PromptRow> Read(string path, TaskRecipe task, DataReport report, bool forGraders)
+    public static IEnumerable<PromptRow> Read(string path, TaskRecipe task, DataReport report, bool forGraders,
+        List<SourceRow>? rows = null)
     {
         string[] known = [task.Fill!, .. task.From];
-        var columns = ColumnsOf(Whole(path, new DataReport(), known));
+        var used = known.ToHashSet(TaskRecipe.Columns);
+        var columns = ColumnsOf(rows ?? Whole(path, new DataReport(), known));
         foreach (var column in task.From)
             Require(path, columns, column, "the model was taught with it, so add it, even if it stays empty");
         var fill = TaskRecipe.NameIn(columns, task.Fill!) ?? task.Fill!;
-        foreach (var row in Whole(path, report, known))
+        foreach (var row in rows ?? Whole(path, report, known))
         {
-            var record = task.RecordOf(row.Value!.Value);
-            var given = TaskRecipe.CellOf(row.Value.Value, fill);
+            var cells = new RowCells(row.Value!.Value);
+            var record = task.RecordOf(cells);
+            var given = cells[fill];
             var error = record == "" && given == "" ? PreferenceFiles.EmptyPrompt
-                : ErrorCells.Find(row.Value.Value, column => known.Contains(column, TaskRecipe.Columns));
+                : ErrorCells.Find(row.Value.Value, used.Contains);
             if (error is not null)
                 report.Skip(error, row.Place);
             else

@@ -5,8 +5,10 @@ using SelfJudge.Preferences.Tasks;
 
 namespace SelfJudge.Preferences.Data.Tasks;
 
-/// <summary>Reads a task's examples and prompts, from a sheet or from prompts with single answers.</summary>
-internal static class TaskRows
+/// <summary>The rows of a task's files, which are sheets or prompts with single answers.</summary>
+/// <param name="OfExamples">The rows of the files of examples. Those without an answer are prompts.</param>
+/// <param name="OfPrompts">The rows of the file of further prompts.</param>
+internal sealed record TaskRows(List<PromptRow> OfExamples, List<PromptRow> OfPrompts, DataReport Report)
 {
     private const int RowsLookedAt = 200;
 
@@ -47,10 +49,17 @@ internal static class TaskRows
     public static ColumnPaths? UsualColumns(string path) =>
         NamedColumns.Usual(FirstColumns(path, NamedColumns.UsualNames));
 
-    /// <summary>The rows of a file of examples. Those without an answer are prompts.</summary>
-    public static IEnumerable<PromptRow> Examples(string path, TaskRecipe task, DataRecipe data, DataReport report) =>
-        Corrections.Attributed([.. WithAnswers(path, task, data, report)
-            .Select(row => row with { Prompt = task.WithSystem(row.Prompt) })]);
+    /// <param name="sheets">The files that have been read already, by their paths.</param>
+    /// <exception cref="DataException">A file is wrong.</exception>
+    public static TaskRows Read(TaskRecipe task, DataRecipe data, Dictionary<string, List<SourceRow>>? sheets = null)
+    {
+        var report = new DataReport();
+        var files = data.Sources.Select(source => source.Path).Prepend(data.Pairs).OfType<string>();
+        var examples = files.SelectMany(file =>
+            Corrections.Attributed([.. WithAnswers(file, task, data, report, sheets?.GetValueOrDefault(file))]));
+        var prompts = data.Prompts is null ? [] : Prompts(data.Prompts, task, report, null, forGraders: true);
+        return new([.. examples], [.. prompts], report);
+    }
 
     /// <summary>The rows of a later file, as the model was taught to see them.</summary>
     /// <param name="columns">If a user names a column of prompts, no record is made.</param>
@@ -68,14 +77,17 @@ internal static class TaskRows
             .Select(row => row with { Prompt = task.WithSystem(row.Prompt) });
     }
 
-    private static IEnumerable<PromptRow> WithAnswers(string path, TaskRecipe task, DataRecipe data, DataReport report)
+    private static IEnumerable<PromptRow> WithAnswers(string path, TaskRecipe task, DataRecipe data, DataReport report,
+        List<SourceRow>? sheet)
     {
-        var first = FirstRows(path, [ResultColumns.Hash]);
+        sheet ??= task.Fill is null ? null : [.. SheetRows.Whole(path, report, [task.Fill, .. task.From])];
+        var first = sheet?.Take(RowsLookedAt).Select(row => row.Value!.Value).ToList()
+            ?? FirstRows(path, [ResultColumns.Hash]);
         // Full results have each row's record as their prompt.
         if (first.Exists(row => ResultColumns.IsResult(row) && AnswerRows.WinnerOf(row) is not null))
             return Named(new() { Prompt = "prompt", Chosen = ResultColumns.Answer }).Select(Hashed);
         if (task.Fill is not null)
-            return SheetRows.Read(path, task, report, forGraders: true);
+            return SheetRows.Read(path, task, report, forGraders: true, sheet);
         if (data.Columns is null && first.Exists(Corrections.HasHashes))
             return Prompts(path, task, report, null, forGraders: true).Select(row => Answered(row,
                 ResultColumns.AnswerOf(row.Columns) ?? throw new DataException($"{path}: there is no column "

@@ -1,0 +1,21 @@
+using System.Text.Json.Serialization;
+using SelfJudge.Preferences.Faithfulness;
+using SelfJudge.Preferences.Templates;
+
+namespace SelfJudge.Preferences.Data.Tasks;
+
+/// <summary>A prompt with a person's answer.</summary>
+/// <param name="Place">Its file and row.</param>
+/// <param name="Row">That row's cells, as graders get them.</param>
+internal sealed record TaskExample(IReadOnlyList<Turn> Prompt, string Answer, string Place, string? Row,
+    bool IsHeldOut = false)
+{
+    [JsonIgnore]
+    public string Key => ExampleData.KeyOf(Prompt);
+
+    public static TaskExample Of(PromptRow row) => new(row.Prompt, row.Given!, row.Place, row.Prompt[^1].Row);
+
+    public Description ToDescription() => new(Prompt[^1].Content, Answer);
+
+    public IReadOnlyList<Turn> WithRow() => [.. Prompt.SkipLast(1), Prompt[^1] with { Row = Row }];
+}
