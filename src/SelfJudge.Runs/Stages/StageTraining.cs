@@ -202,6 +202,7 @@ internal sealed class StageTraining : IAsyncDisposable
     /// <summary>What a step has to learn from the triplets of its prompts.</summary>
     public TripletStep Prepare(IReadOnlyList<TripletBatch> batches, Lesson? lesson = null)
     {
+        batches = [.. batches.Select(_batches.WithoutHeldOut)];
         var step = TripletStep.Of(Stage, batches, PolicyVersion, Progress.KlCoefficient, lesson, _watch.Distance);
         var objective = _batches.WithReplay(step.Objective, Progress.Step);
         return step with { Objective = StepObjectives.AsSampled(objective, Recipe, Stage, Progress.Step) };

@@ -24,8 +24,7 @@ internal sealed class ExampleData : TrainingData
         _recipe = recipe;
         _prompt = batch.Prompt;
         PromptCount = batch.PromptCount;
-        var played = Enumerable.Range(0, PromptCount ?? 0).Select(n => KeyOf(batch.Prompt(n))).ToHashSet();
-        Examples = inherited.ConvertAll(e => e with { IsHeldOut = e.IsHeldOut && !played.Contains(KeyOf(e.Prompt)) });
+        Examples = inherited;
     }
 
     /// <param name="inherited">The examples of the run that this one continues.</param>
@@ -86,11 +85,15 @@ internal sealed class ExampleData : TrainingData
 
     public override IReadOnlyCollection<string> Principles => [];
 
+    private HashSet<string> HeldOutKeys => field ??= [.. HeldOut.Select(example => example.Key)];
+
     public override IReadOnlyList<PreferenceExample> PairsFor(string? principle) => [];
 
     public override IReadOnlyList<PreferenceExample> HeldOutPairsFor(string principle) => [];
 
     public override IReadOnlyList<Turn> Prompt(long n) => _prompt(n);
+
+    public bool IsHeldOut(IReadOnlyList<Turn> prompt) => HeldOutKeys.Contains(KeyOf(prompt));
 
     public static TaskCard CardOf(Recipe recipe, List<TaskExample> examples)
     {

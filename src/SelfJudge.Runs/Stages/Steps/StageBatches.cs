@@ -1,7 +1,9 @@
+using SelfJudge.Abstractions;
 using SelfJudge.Modeling.Learning;
 using SelfJudge.Modeling.Learning.Objectives;
 using SelfJudge.Modeling.Tokenizers;
 using SelfJudge.Preferences.Data;
+using SelfJudge.Preferences.Data.Tasks;
 using SelfJudge.Preferences.Learning;
 using SelfJudge.Preferences.Methods;
 using SelfJudge.Preferences.Randomness;
@@ -80,6 +82,11 @@ internal sealed class StageBatches(Recipe recipe, StageRecipe stage, TrainingDat
     public Objective? WithReplay(Objective? objective, int step) => objective is null || stage.Replay == 0 ? objective
         : new JointObjective(objective,
             new SupervisedObjective(Answers(step, stage.Replay), new(Response: (double)stage.Replay / stage.Prompts)));
+
+    /// <summary>A learning batch may ask for a held-out example. It gets an answer, but must teach nothing.</summary>
+    public TripletBatch WithoutHeldOut(TripletBatch played) =>
+        data is ExampleData task && task.IsHeldOut(data.PromptOf(stage, played.Step, played.PromptIndex))
+            ? played with { Triplets = [] } : played;
 
     private List<SupervisedExample> Answers(int step, int count) =>
         [.. Enumerable.Range(0, count).Select(i => ExampleBuilder.Policy(encoder, data.Answers[_answerOrder[(long)step * count + i]]))];
