@@ -104,5 +104,8 @@ internal readonly record struct RevisionRules(int Number)
     /// <summary>A task's judge knows the sheet's columns, and reads each value whole.</summary>
     public bool ReadsCells => Number >= Revisions.Seventh;
 
+    /// <summary>A new task, like a continued one, learns no other answer to an input that has a correction.</summary>
+    public bool BeginsWithCorrections => Number >= Revisions.Seventh;
+
     public bool IsEarlierThan(RevisionRules other) => Number < other.Number;
 }
