@@ -41,10 +41,15 @@ internal sealed class ExampleData : TrainingData
         var isExample = Rows.Where(IsUsable)
             .ToLookup(row => row is { Given: not null, Author: not Authorship.Unchecked });
         var given = isExample[true].Select(TaskExample.Of).ToList();
-        if (inherited is null)
-            Examples = ExampleSets.Split(given, task, recipe.Seed);
-        else
+        if (inherited is not null)
             (Examples, Added) = ExampleSets.Merge(inherited, given);
+        else if (recipe.Rules.BeginsWithCorrections)
+            Examples = ExampleSets.Split(ExampleSets.PreferCorrected(given), task, recipe.Seed);
+        else
+            Examples = ExampleSets.Split(given, task, recipe.Seed);
+        if (ExampleSets.Except(given, Examples) is [var first, ..] unused)
+            Report.Note($"this answer is left out ({unused.Count} in all), because its input has a corrected, newer or "
+                + "held-out one", first.Place);
         var prompts = isExample[false].Concat(rows.OfPrompts.Where(IsUsable))
             .Select(row => task.WithSystem(row.Prompt)).ExceptBy(HeldOutPrompts.Select(KeyOf), KeyOf).ToList();
         // Learning only the corrections would undo what self-play has gained.

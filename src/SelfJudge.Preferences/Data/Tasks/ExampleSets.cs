@@ -24,18 +24,57 @@ internal static class ExampleSets
         return examples.ConvertAll(example => example with { IsHeldOut = heldOut.Contains(example.Key) });
     }
 
+    /// <summary>An input that has corrections keeps only those.</summary>
+    public static List<TaskExample> PreferCorrected(List<TaskExample> examples)
+    {
+        var byInput = examples.ToLookup(example => example.Key);
+        var corrected = examples.Where(IsCorrection).Select(example => example.Key).ToHashSet();
+        return [.. from example in examples
+                   where IsCorrection(example) || !corrected.Contains(example.Key)
+                   select IsCorrection(example) ? Replacing(example, byInput[example.Key]) : example];
+    }
+
     /// <summary>New examples replace the earlier ones of their inputs. They come last, and are all learned.</summary>
     public static (List<TaskExample> All, List<TaskExample> Added) Merge(List<TaskExample> inherited,
         List<TaskExample> given)
     {
-        var added = Except(given, inherited);
+        var preferred = Distinct(PreferCorrected(given));
+        var known = inherited.ToLookup(example => example.Key);
+        var sent = preferred.ToLookup(example => example.Key);
+        var added = preferred.FindAll(example => IsNew(example, [.. known[example.Key]], [.. sent[example.Key]]))
+            .ConvertAll(example => Replacing(example, [.. known[example.Key], .. sent[example.Key]]));
         var replaced = added.Select(example => example.Key).ToHashSet();
         return ([.. inherited.Where(example => !replaced.Contains(example.Key)), .. added], added);
     }
 
+    public static List<TaskExample> Distinct(List<TaskExample> examples) => [.. examples.DistinctBy(ContentOf)];
+
     /// <summary>The different examples that the others lack.</summary>
     public static List<TaskExample> Except(List<TaskExample> examples, List<TaskExample> others) =>
         [.. examples.ExceptBy(others.Select(ContentOf), ContentOf)];
+
+    // Both lists have only examples of this one's input.
+    private static bool IsNew(TaskExample example, List<TaskExample> known, List<TaskExample> sent)
+    {
+        var isSentAgain = known.ConvertAll(old => sent.Exists(other => other.Answer == old.Answer));
+        // A correction may choose one of several known answers.
+        if (known.Exists(old => old.Answer == example.Answer))
+            return IsCorrection(example) && isSentAgain.Contains(false);
+        // The model's own answer teaches too little to give up a held-out example for it.
+        if (example.Author == Authorship.Confirmed && known.Exists(old => old.IsHeldOut))
+            return false;
+        var wasReplaced = known.Exists(old => old.Replaces?.Contains(example.Answer) == true);
+        var undoesCorrection = example.Author == Authorship.Written && known.Exists(IsCorrection);
+        return !wasReplaced || !isSentAgain.Contains(true) && !undoesCorrection;
+    }
+
+    private static TaskExample Replacing(TaskExample example, IEnumerable<TaskExample> others)
+    {
+        var answers = others.SelectMany(other => (other.Replaces ?? []).Append(other.Answer));
+        return example with { Replaces = [.. answers.Except([example.Answer])] };
+    }
+
+    private static bool IsCorrection(TaskExample example) => example.Author == Authorship.Corrected;
 
     private static (string Key, string Answer) ContentOf(TaskExample example) => (example.Key, example.Answer);
 }

@@ -10,10 +10,18 @@ namespace SelfJudge.Preferences.Data.Tasks;
 internal sealed record TaskExample(IReadOnlyList<Turn> Prompt, string Answer, string Place, string? Row,
     bool IsHeldOut = false)
 {
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public Authorship Author { get; init; }
+
+    /// <summary>Other answers that its input has had. They may still stand in a sheet that is sent again.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string[]? Replaces { get; init; }
+
     [JsonIgnore]
     public string Key => ExampleData.KeyOf(Prompt);
 
-    public static TaskExample Of(PromptRow row) => new(row.Prompt, row.Given!, row.Place, row.Prompt[^1].Row);
+    public static TaskExample Of(PromptRow row) =>
+        new(row.Prompt, row.Given!, row.Place, row.Prompt[^1].Row) { Author = row.Author };
 
     public Description ToDescription() => new(Prompt[^1].Content, Answer);
 
