@@ -24,7 +24,8 @@ internal sealed class TaskColumns(AlignOptions options, List<string> files)
         var rows = files.SelectMany(file => Read(file, options.Fill)).ToList();
         var columns = SheetRows.ColumnsOf(rows);
         var fill = SheetRows.Require(files[0], columns, options.Fill, "name one of them with --fill");
-        var values = rows.ConvertAll(row => new RowCells(row.Value!.Value));
+        // Copies of a row would hide that a column differs in all rows.
+        var values = rows.DistinctBy(row => $"{row.Value}").Select(row => new RowCells(row.Value!.Value)).ToList();
         CheckCount(files[0], values.Count(row => row[fill] != ""));
         var choice = new RecordColumns(values, fill);
         var added = ResultColumns.AddedTo(columns).ToHashSet();

@@ -90,10 +90,12 @@ internal sealed class TaskPlanner(AlignOptions options, List<string> files, Clus
 
     private Recipe ForExamples(Recipe recipe, List<TaskExample> examples)
     {
+        // Copies of a row would make its answer look like a label, and like the answer to another row.
+        var distinct = ExampleSets.Distinct(examples);
         var kind = Overrides.Has("task.answers") ? recipe.Task!.Answers
-            : AnswerShapes.KindOf(examples.ConvertAll(example => example.Answer));
+            : AnswerShapes.KindOf(distinct.ConvertAll(example => example.Answer));
         var isChecked = Overrides.Has("judge.form") ? recipe.ChecksFaithfulness
-            : kind == AnswerKind.Text && FaithfulnessScore.Suits(examples.ConvertAll(e => e.ToDescription()));
+            : kind == AnswerKind.Text && FaithfulnessScore.Suits(distinct.ConvertAll(e => e.ToDescription()));
         var systems = examples.Select(e => e.Prompt[0] is { Role: Role.System } first ? first.Content : null);
         var common = systems.Distinct().ToList() is [var only] ? only : null;
         var tokens = TaskFit.TokensFor(recipe, examples);
