@@ -101,7 +101,8 @@ internal sealed class AlignDemo(DemoFolder folder, AlignDemoPlan plan)
     }
 
     private static Recipe Recipe(string file, string model, IEnumerable<string> settings, params (string Key, string Path)[] data) =>
-        RunRecipe.Load(file, model, [], [], [.. settings, .. data.Select(d => $"data.{d.Key}={RunRecipe.Quoted(d.Path)}")]).Recipe;
+        RunRecipe.Load(file, model, [], [],
+            [.. settings, .. data.Select(d => new RecipeOverride($"data.{d.Key}", d.Path))]).Recipe;
 
     private static Estimate Paired(IEnumerable<double> values, IEnumerable<double> others) =>
         Estimate.OfFew([.. values.Zip(others, (own, other) => own - other)]);

@@ -141,9 +141,8 @@ internal sealed class DemoFolder(string root, DemoPlan plan, DeviceChoice device
     {
         var isOnPolicy = stage == DemoPlan.SelfJudging;
         var file = WriteData(phase, exercises, isOnPolicy);
-        List<string> settings = [.. plan.SettingsOf(stage), $"data.{(isOnPolicy ? "prompts" : "pairs")}={RunRecipe.Quoted(file)}"];
-        if (steps is not null)
-            settings.Add($"stages.{stage}.steps={steps}");
+        RecipeOverrides settings = [.. plan.SettingsOf(stage), new(isOnPolicy ? "data.prompts" : "data.pairs", file)];
+        settings.AddRange(RecipeOverrides.IfGiven($"stages.{stage}.steps", steps));
         return RunRecipe.Load(DemoPlan.RecipeOf(stage), model, [], [In("judge.yaml")], settings).Recipe;
     }
 

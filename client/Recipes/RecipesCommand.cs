@@ -19,7 +19,7 @@ internal static class RecipesCommand
         var validate = new Command("validate", "Check a recipe and print it with every key resolved.") { file, settings };
         validate.SetAction(parse =>
         {
-            var recipe = RunRecipe.Read(parse.GetValue(file)!, null, [], [], parse.GetValue(settings) ?? []);
+            var recipe = RunRecipe.Read(parse.GetValue(file)!, null, [], [], [.. parse.GetValue(settings) ?? []]);
             Terminal.Data.Write(RecipeFile.Render(recipe));
             Terminal.Data.WriteLine(
                 $"# {parse.GetValue(file)} is valid: {recipe.Stages.Count} stages, {recipe.Stages.Sum(s => s.Steps)} "

@@ -50,8 +50,8 @@ internal static class CommonOptions
         };
 
     /// <summary>The settings of a recipe, and what <see cref="Columns"/> makes one.</summary>
-    public static string[] SettingsWith(string[]? settings, ColumnPaths? columns) =>
-        [.. columns is null ? Array.Empty<string>() : [$"data.columns={columns.ToYaml()}"], .. settings ?? []];
+    public static RecipeOverrides SettingsWith(string[]? settings, ColumnPaths? columns) =>
+        [.. RecipeOverrides.IfGiven("data.columns", columns), .. settings ?? []];
 
     public static Argument<string> Run() => new("run") { Description = "A run's folder, or its id under runs/." };
 

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using SelfJudge.CommandLine;
+using SelfJudge.Preferences.Recipes;
 using SelfJudge.Preferences.Templates;
 
 namespace SelfJudge.Client.SharedOptions;
@@ -15,5 +16,5 @@ internal sealed class JudgeFormOption(bool hasProbe = false)
             .Select(JudgeForms.Name)], null);
 
     /// <summary>The recipe setting that it stands for, if it is given.</summary>
-    public string[] Settings(ParseResult parse) => parse.GetValue(Option) is { } form ? [$"judge.form={form}"] : [];
+    public RecipeOverrides Settings(ParseResult parse) => RecipeOverrides.IfGiven("judge.form", parse.GetValue(Option));
 }

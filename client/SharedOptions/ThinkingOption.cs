@@ -1,5 +1,6 @@
 using System.CommandLine;
 using SelfJudge.CommandLine;
+using SelfJudge.Preferences.Recipes;
 
 namespace SelfJudge.Client.SharedOptions;
 
@@ -15,5 +16,5 @@ internal static class ThinkingOption
     public static bool? Of(ParseResult parse) => parse.GetValue<string?>(Name) is { } word ? word == "on" : null;
 
     /// <summary>The same as a setting of a recipe.</summary>
-    public static string[] Settings(ParseResult parse) => Of(parse) is { } thinks ? [$"model.thinking={(thinks ? "true" : "false")}"] : [];
+    public static RecipeOverrides Settings(ParseResult parse) => RecipeOverrides.IfGiven("model.thinking", Of(parse));
 }

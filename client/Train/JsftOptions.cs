@@ -44,9 +44,9 @@ internal sealed class JsftOptions
     public string[] Templates(ParseResult parse) => parse.GetValue(_templates) ?? [];
 
     /// <summary>The settings that the options stand for. The user's own come last, and so win.</summary>
-    public string[] Settings(ParseResult parse, string? recipe, string[] given)
+    public RecipeOverrides Settings(ParseResult parse, string? recipe, RecipeOverrides given)
     {
-        List<string> settings = [.. _form.Settings(parse)];
+        var settings = _form.Settings(parse);
         if (parse.GetValue(_lora))
             settings.Add($"stages.0.adapter={Adapter}");
         if (parse.GetValue(_lora) && recipe is null)
@@ -57,12 +57,12 @@ internal sealed class JsftOptions
     /// <summary>The loaded recipe with the steps of its epochs.</summary>
     /// <param name="data">Null where it is not at hand.</param>
     /// <exception cref="UserError">A stage is not supervised.</exception>
-    public Recipe WithSteps(ParseResult parse, string? recipe, string[] given, Recipe loaded, TrainingData? data)
+    public Recipe WithSteps(ParseResult parse, string? recipe, RecipeOverrides given, Recipe loaded, TrainingData? data)
     {
         if (loaded.Stages.FirstOrDefault(s => s.Spec.Data != StepData.Examples) is { } other)
             throw new UserError($"{PathOf(recipe)}: stage '{other.Name}' is not supervised fine-tuning; run this recipe with: train "
                 + $"--recipe {PathOf(recipe)}");
-        var isCounted = recipe is not null || new RecipeOverrides(given).Has("stages.*.steps");
+        var isCounted = recipe is not null || given.Has("stages.*.steps");
         if (data is null || isCounted && parse.GetValue(_epochs) is null)
             return loaded;
         return loaded with { Stages = [.. loaded.Stages.Select(s => s with { Steps = Steps(s, data, parse.GetValue(_epochs) ?? 1) })] };

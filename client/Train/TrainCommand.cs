@@ -5,6 +5,7 @@ using SelfJudge.Client.SharedOptions;
 using SelfJudge.CommandLine;
 using SelfJudge.Hosting.Recipes;
 using SelfJudge.Hosting.Sessions;
+using SelfJudge.Preferences.Recipes;
 
 namespace SelfJudge.Client.Train;
 
@@ -53,12 +54,12 @@ internal static class TrainCommand
             if (called is null && parse.GetValue(detach))
                 throw new UserError("--detach hands the run to a cluster: name one by --cluster; without one this process executes it");
             var computing = device.Resolve(parse, called);
-            string[] own = [.. form.Settings(parse), .. ThinkingOption.Settings(parse),
+            RecipeOverrides own = [.. form.Settings(parse), .. ThinkingOption.Settings(parse),
                 .. CommonOptions.SettingsWith(parse.GetValue(settings), parse.GetValue(columns))];
-            var graded = feedback.Resolve(parse).Settings(called, own,
+            var graded = feedback.Resolve(parse).Before(own, called,
                 all => RunRecipe.Read(named, parse.GetValue(model), parse.GetValue(data) ?? [], [], all));
-            var (resolved, read) = RunRecipe.Load(named, parse.GetValue(model), parse.GetValue(data) ?? [], [], [.. graded, .. own]);
-            RunPreflight.NoteRevision(named, parse.GetValue(settings) ?? []);
+            var (resolved, read) = RunRecipe.Load(named, parse.GetValue(model), parse.GetValue(data) ?? [], [], graded);
+            RunPreflight.NoteRevision(named, own);
             if (called is null)
                 await RunPreflight.CheckMemory(resolved, read, RunPreflight.TargetOf(computing), cancellation);
             var folder = RunNames.New(parse.GetValue(output), resolved.Name);

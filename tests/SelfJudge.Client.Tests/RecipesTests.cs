@@ -49,7 +49,8 @@ public sealed class RecipesTests : IDisposable
     [Fact]
     public void What_a_recipe_names_and_is_not_there_is_said_by_its_key()
     {
-        string Refusal(params string[] settings) => Assert.Throws<UserError>(() => RunRecipe.Load("smoke", null, [], [], settings)).Message;
+        string Refusal(params string[] settings) =>
+            Assert.Throws<UserError>(() => RunRecipe.Load("smoke", null, [], [], [.. settings])).Message;
         var missing = _folder.In("none");
         Assert.Equal($"--data: there is no {missing}",
             Assert.Throws<UserError>(() => RunRecipe.Load("smoke", null, [missing], [], [])).Message);

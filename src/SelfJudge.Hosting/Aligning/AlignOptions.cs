@@ -63,17 +63,12 @@ public sealed record AlignOptions
     internal FeedbackChoice Feedback => new(Graders, Teachers, Labels, Kl);
 
     /// <summary>All recipe keys that the user has chosen, directly or by an option.</summary>
-    internal IEnumerable<string> AllSettings()
-    {
-        if (Data.Count > 0 && Prompts is not null)
-            yield return $"data.prompts={RunRecipe.Quoted(Prompts)}";
-        if (JudgeForm is not null)
-            yield return $"judge.form={JudgeForm}".ToLowerInvariant();
-        if (Thinking is not null)
-            yield return $"model.thinking={Thinking}".ToLowerInvariant();
-        if (Columns is not null)
-            yield return $"data.columns={Columns.ToYaml()}";
-        foreach (var setting in Settings)
-            yield return setting;
-    }
+    internal RecipeOverrides ToOverrides() =>
+    [
+        .. RecipeOverrides.IfGiven("data.prompts", Data.Count > 0 ? Prompts : null),
+        .. RecipeOverrides.IfGiven("judge.form", JudgeForm),
+        .. RecipeOverrides.IfGiven("model.thinking", Thinking),
+        .. RecipeOverrides.IfGiven("data.columns", Columns),
+        .. Settings,
+    ];
 }

@@ -25,13 +25,13 @@ internal static class AlignRecipes
 
     /// <summary>The recipe's name, the settings that come before the user's, and the key that decided.</summary>
     /// <param name="isGraded">Whether a grader judges every sample.</param>
-    public static (string Name, string[] Settings, string? DecidedBy) Choose(bool hasPairs, bool isGraded,
-        IReadOnlyList<string> settings)
+    public static (string Name, RecipeOverrides Settings, string? DecidedBy) Choose(bool hasPairs, bool isGraded,
+        RecipeOverrides settings)
     {
         var released = hasPairs ? Taught : "graded";
-        if (new RecipeOverrides(settings).Given.FirstOrDefault(s => NeedsTaughtJudge(s, hasPairs)) is { } deciding)
+        if (settings.Find(s => NeedsTaughtJudge(s, hasPairs)) is { } deciding)
             return (released, [], deciding.Path);
-        return (isGraded ? released : hasPairs ? "align-probe" : "probe", [$"revision={Revisions.Fifth}"], null);
+        return (isGraded ? released : hasPairs ? "align-probe" : "probe", [new("revision", Revisions.Fifth)], null);
     }
 
     public static Recipe WithoutControl(Recipe recipe) => recipe with

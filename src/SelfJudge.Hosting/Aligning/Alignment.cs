@@ -17,10 +17,8 @@ internal sealed class Alignment(AlignOptions options, ClusterAddress? cluster, P
     // For answers of the finished model. Training samples are shorter, to save time.
     private const int WholeAnswer = 512;
 
-    private readonly string[] _settings = [.. options.AllSettings()];
+    private readonly RecipeOverrides _settings = options.ToOverrides();
     private readonly FeedbackChoice _feedback = options.Feedback;
-
-    private RecipeOverrides Overrides => field ??= new(_settings);
 
     private Continuation? Earlier =>
         !File.Exists(Path.Combine(options.Model, "config.json")) && RunNames.TryFind(options.Model) is { } run
@@ -36,11 +34,12 @@ internal sealed class Alignment(AlignOptions options, ClusterAddress? cluster, P
     public async Task<Recipe> Plan(CancellationToken cancellation)
     {
         if (Earlier is { Earlier.Task: not null } taught)
-            return await new CorrectionPlanner(taught, options, Files).Plan(machine, cancellation);
-        var hasOwnLayout = options.Recipe is not null || new RecipeOverrides(options.Settings).Has("data.columns");
+            return await new CorrectionPlanner(taught, options, _settings, Files).Plan(machine, cancellation);
+        RecipeOverrides written = [.. _settings.TakeLast(options.Settings.Count)];
+        var hasOwnLayout = options.Recipe is not null || written.Has("data.columns");
         if (options.Fill is not null
             || HasPairs && !hasOwnLayout && Files.TrueForAll(f => TaskRows.HoldsExamples(f, options.Columns)))
-            return await new TaskPlanner(options, Files, cluster, machine).Plan(cancellation);
+            return await new TaskPlanner(options, _settings, Files, cluster, machine).Plan(cancellation);
         if (HasPairs && !hasOwnLayout && options.Columns is null
             && TaskRows.ColumnsOfUnknownTable(Files[0]) is [_, _, ..] columns)
             throw new UserError($"{Files[0]} has the columns {string.Join(", ", columns)}. For examples, name the "
@@ -66,7 +65,7 @@ internal sealed class Alignment(AlignOptions options, ClusterAddress? cluster, P
 
     private async Task<Recipe> Fit(Recipe recipe, TrainingData data, string? shipped, CancellationToken cancellation)
     {
-        var planner = new AlignPlanner(data, machine, Overrides)
+        var planner = new AlignPlanner(data, machine, _settings)
         {
             ChoosesStages = shipped == "align-probe",
             ChoosesSizes = shipped is not null && recipe.Rules.SizesForCard,
@@ -86,7 +85,7 @@ internal sealed class Alignment(AlignOptions options, ClusterAddress? cluster, P
     private Recipe? Untimed(Recipe recipe, TrainingData data)
     {
         var isContinued = recipe.Continues is not null && options.Recipe is null;
-        if (isContinued && ContinuedRecipe.WithOnePass(recipe, data, Overrides) is { } once)
+        if (isContinued && ContinuedRecipe.WithOnePass(recipe, data, _settings) is { } once)
             return once;
         // A person should see the first pair at once, and takes a time of their own.
         var asksPerson = recipe is { ProbeReader: not null, Stages: [.., { Teacher.IsPerson: true }] };
@@ -98,7 +97,7 @@ internal sealed class Alignment(AlignOptions options, ClusterAddress? cluster, P
         if (Earlier is not { HasJudge: true, Run: var run } earlier)
             return null;
         var continued = new ContinuedRecipe(earlier, HasPairs, _feedback.HasTeacher, _feedback.HasGraders);
-        var obstacle = options.Recipe is null ? continued.FindObstacle(Overrides) : "--recipe names another recipe";
+        var obstacle = options.Recipe is null ? continued.FindObstacle(_settings) : "--recipe names another recipe";
         if (obstacle is null)
             return continued;
         if (earlier.Earlier.AdapterOf(earlier.Last) is not null)
@@ -112,8 +111,7 @@ internal sealed class Alignment(AlignOptions options, ClusterAddress? cluster, P
     private (Recipe, TrainingData, string? Shipped) Continue(ContinuedRecipe continued)
     {
         ContinuedRecipe.CheckCanWait(continued.Earlier.Run, cluster);
-        var feedback = _feedback.Settings(cluster, _settings, all => continued.Read(Files, all));
-        var read = continued.Read(Files, [.. feedback, .. _settings]);
+        var read = continued.Read(Files, _feedback.Before(_settings, cluster, some => continued.Read(Files, some)));
         continued.Announce(read);
         var (recipe, data) = RunRecipe.Checked(read);
         return (recipe, data ?? RecipeData.Load(recipe.Data, recipe.Seed), null);
@@ -124,23 +122,21 @@ internal sealed class Alignment(AlignOptions options, ClusterAddress? cluster, P
         var isShipped = options.Recipe is null;
         var hasLabels = HasPairs || _feedback.HasGraders || _feedback.HasTeacher;
         var shipped = AlignRecipes.Choose(HasPairs, isGraded: _feedback.HasGraders && !_feedback.HasTeacher, _settings);
-        var given = new RecipeOverrides([.. shipped.Settings, .. _settings]);
+        RecipeOverrides given = isShipped ? [.. shipped.Settings, new("rollout.shards", 0), .. _settings] : _settings;
         var rules = isShipped ? given.Rules.GetValueOrDefault() : default;
         var keepsProbe = rules.ContinuesRuns && shipped.Name == "probe" && !hasLabels && !given.Has("judge.probe.from");
         var ofProbe = keepsProbe ? TaughtJudge.Settings(options.Model) : [];
-        if (Files.Count == 0 || !hasLabels && ofProbe.Length == 0 && options.JudgeForm != JudgeForm.Probe)
+        if (Files.Count == 0 || !hasLabels && ofProbe.Count == 0 && options.JudgeForm != JudgeForm.Probe)
             throw new UserError("Option '--data' is required, unless you give --prompts with --grader, --teacher or "
                 + "--judge-form probe.");
         if (isShipped && shipped.DecidedBy is { } key)
             Notes.Say($"note: {key} chooses the recipe {shipped.Name}, which has no probe");
-        string[] ofLength = rules.GivesWholeAnswers && !given.Has("sampling.max_new_tokens")
-            ? [$"answer_tokens={WholeAnswer}"] : [];
-        var settings = isShipped ? [.. shipped.Settings, "rollout.shards=0", .. ofProbe, .. ofLength, .. _settings]
-            : _settings;
+        if (rules.GivesWholeAnswers && !given.Has("sampling.max_new_tokens"))
+            given = [new("answer_tokens", WholeAnswer), .. given];
         var path = options.Recipe ?? ShippedRecipes.PathOf(shipped.Name);
-        var feedback =
-            _feedback.Settings(cluster, settings, all => RunRecipe.Read(path, options.Model, Files, [], all));
-        var (recipe, data) = RunRecipe.Load(path, options.Model, Files, [], [.. feedback, .. settings]);
+        var settings = _feedback.Before([.. ofProbe, .. given], cluster,
+            some => RunRecipe.Read(path, options.Model, Files, [], some));
+        var (recipe, data) = RunRecipe.Load(path, options.Model, Files, [], settings);
         return data is null || recipe.Model.Path is null ? throw NoPairs()
             : (recipe, data, isShipped ? shipped.Name : null);
     }

@@ -40,7 +40,7 @@ internal sealed class ContinuedRecipe(Continuation earlier, bool hasPairs, bool 
         var form = _next.FittedFormOf(Stage) ?? _next.FormOf(Stage);
         if (int.TryParse(settings.Value("revision"), out var revision) && !new RevisionRules(revision).ContinuesRuns)
             return $"revision {revision} continues no run";
-        if (settings.Given.FirstOrDefault(s => s.Stage is not (null or "0") && s.Stage != Stage.Name) is { } other)
+        if (settings.Find(s => s.Stage is not (null or "0") && s.Stage != Stage.Name) is { } other)
             return $"--set {other.Path} is not for its stage, {Stage.Name}";
         if (settings.Value("judge.form") is { } named && !named.Equals($"{form}", StringComparison.OrdinalIgnoreCase))
             return "its judge has another form";
@@ -52,25 +52,24 @@ internal sealed class ContinuedRecipe(Continuation earlier, bool hasPairs, bool 
     }
 
     /// <param name="files">The new data. Without any, the run takes the earlier one's.</param>
-    public Recipe Read(IReadOnlyList<string> files, IEnumerable<string> settings)
+    public Recipe Read(IReadOnlyList<string> files, RecipeOverrides settings)
     {
         var before = earlier.Earlier;
         if (files.Count == 0 && before.Batch is not null)
             throw new UserError($"{earlier.Run.Name} learned from a batch: give the next prompts with --prompts");
         var recipe = _next with
         {
+            Data = files.Count == 0 ? before.Data : RunRecipe.DataOf(files) with { World = before.Data.World },
             Stages = [hasTeacher ? Stage with { Judge = null } : Stage],
             Evaluation = files.Count == 0 && before.Evaluation is null ? null : Evaluation(),
         };
-        if (files.Count == 0)
-            recipe = recipe with { Data = before.Data };
         // Without a history, only the same seed holds out the same prompts.
-        if (files.Count == 0 && new RecipeOverrides(settings).Rules is { InheritsHistory: false })
+        if (files.Count == 0 && settings.Rules is { InheritsHistory: false })
             recipe = recipe with { Seed = before.Seed };
         // The probe has learned the earlier run's pairs already.
-        string[] ofData = files.Count > 0 ? [.. RunRecipe.Named(null, files, []), $"data.world={before.Data.World}".ToLower()]
-            : recipe.ProbeReader is null ? [] : ["judge.probe.pairs=0"];
-        recipe = RecipeFile.With(recipe, $"continuing {earlier.Run.Name}", [.. ofData, .. settings]);
+        if (files.Count == 0 && recipe.ProbeReader is not null)
+            recipe = recipe with { Judge = recipe.Judge with { Probe = recipe.Judge.Probe with { Pairs = 0 } } };
+        recipe = RecipeFile.With(recipe, $"continuing {earlier.Run.Name}", settings);
         earlier.Check(recipe);
         return recipe;
     }

@@ -12,18 +12,17 @@ using SelfJudge.Runs.Reporting;
 namespace SelfJudge.Hosting.Aligning;
 
 /// <summary>Makes the recipe of a run that continues a task with corrected results or more examples.</summary>
-internal sealed class CorrectionPlanner(Continuation earlier, AlignOptions options, List<string> files)
+internal sealed class CorrectionPlanner(Continuation earlier, AlignOptions options, RecipeOverrides settings,
+    List<string> files)
 {
     private const int Replayed = 2, MostSelfPlaySteps = 64, Epochs = 5, EnoughSftSteps = 400;
-
-    private readonly string[] _settings = [.. options.AllSettings()];
 
     private string Name => earlier.Run.Name;
 
     public async Task<Recipe> Plan(PlanMachine machine, CancellationToken cancellation)
     {
         CheckOptions();
-        var draft = WithSettings(earlier.Next(needsWinner: true));
+        var draft = WithSettings(earlier.Next(needsWinner: true) with { Data = RunRecipe.DataOf(files) });
         var data = TaskFit.Read(draft);
         Announce(data);
         var limit = Math.Max(draft.Sampling.MaxNewTokens, TaskFit.TokensFor(draft, data.Examples));
@@ -32,12 +31,12 @@ internal sealed class CorrectionPlanner(Continuation earlier, AlignOptions optio
             Sampling = draft.Sampling with { MaxNewTokens = limit },
             Stages = [Sized(draft.Stages[0], data)],
         });
-        var time = new TaskTime(data, new RecipeOverrides(_settings), options.Time);
+        var time = new TaskTime(data, settings, options.Time);
         return await time.Fit(EpochSteps.Resolve(recipe, data), machine, cancellation);
     }
 
-    private Recipe WithSettings(Recipe recipe) => RunRecipe.Resolve(
-        RecipeFile.With(recipe, $"continuing {Name}", [.. RunRecipe.Named(null, files, []), .. _settings]), false);
+    private Recipe WithSettings(Recipe recipe) =>
+        RunRecipe.Resolve(RecipeFile.With(recipe, $"continuing {Name}", settings), isPlan: false);
 
     private void CheckOptions()
     {

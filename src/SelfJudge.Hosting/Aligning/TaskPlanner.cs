@@ -14,15 +14,11 @@ using SelfJudge.Runs.Reporting;
 namespace SelfJudge.Hosting.Aligning;
 
 /// <summary>Makes the recipe of a run that learns a task from examples, and tells the user what it will do.</summary>
-internal sealed class TaskPlanner(AlignOptions options, List<string> files, ClusterAddress? cluster,
-    PlanMachine machine)
+internal sealed class TaskPlanner(AlignOptions options, RecipeOverrides settings, List<string> files,
+    ClusterAddress? cluster, PlanMachine machine)
 {
     private const int EpochsOfTexts = 3, EpochsOfOthers = 10, EnoughSteps = 400;
     private const int MostUntimedSteps = 64, MostPasses = 3, ShownCharacters = 300;
-
-    private readonly string[] _settings = [.. options.AllSettings()];
-
-    private RecipeOverrides Overrides => field ??= new(_settings);
 
     public async Task<Recipe> Plan(CancellationToken cancellation)
     {
@@ -36,15 +32,15 @@ internal sealed class TaskPlanner(AlignOptions options, List<string> files, Clus
             Notes.Tell($"found: {found}");
         TaskColumns.CheckCount(files[0], data.Examples.DistinctBy(example => example.Key).Count());
         draft = WithStages(ForExamples(RunRecipe.Resolve(draft, isPlan: false), data.Examples), data);
-        var recipe = RunRecipe.Resolve(RecipeFile.With(draft, "align", _settings), isPlan: false);
+        var recipe = RunRecipe.Resolve(RecipeFile.With(draft, "align", settings), isPlan: false);
         recipe = options.TopLayers ? AdapterLayers.AboveProbe(recipe) : recipe;
         AdapterLayers.Check(recipe);
         data = TaskFit.Read(recipe, rows);
         Announce(recipe, data, leftOut);
-        var planner = new AlignPlanner(data, machine, Overrides);
+        var planner = new AlignPlanner(data, machine, settings);
         recipe = planner.WithRates(EpochSteps.Resolve(recipe, data));
         recipe = cluster is null ? await planner.WithinMemory(recipe, cancellation) : recipe;
-        return await new TaskTime(data, Overrides, options.Time).Fit(recipe, machine, cancellation);
+        return await new TaskTime(data, settings, options.Time).Fit(recipe, machine, cancellation);
     }
 
     /// <summary>The first given option that means nothing for a task; null if there is none.</summary>
@@ -76,8 +72,7 @@ internal sealed class TaskPlanner(AlignOptions options, List<string> files, Clus
         Name = "examples",
         Revision = Revisions.Seventh,
         Task = task,
-        Data = files is [var only] ? new() { Pairs = only }
-            : new() { Sources = files.ConvertAll(file => new DataSource { Path = file }) },
+        Data = RunRecipe.DataOf(files),
         Model = new() { Path = options.Model, DialogueTemplate = DialogueTemplate.Auto, Thinking = false },
         Judge = new()
         {
@@ -86,15 +81,15 @@ internal sealed class TaskPlanner(AlignOptions options, List<string> files, Clus
         },
         Rollout = new() { Shards = 0 },
         Stages = [TaskStages.Sft with { Steps = 1 }],
-    }, "align", Overrides.Given.Where(s => s.Keys[0] is not ("stages" or "control")).Select(s => s.Setting));
+    }, "align", [.. settings.Where(setting => setting.Keys[0] is not ("stages" or "control"))]);
 
     private Recipe ForExamples(Recipe recipe, List<TaskExample> examples)
     {
         // Copies of a row would make its answer look like a label, and like the answer to another row.
         var distinct = ExampleSets.Distinct(examples);
-        var kind = Overrides.Has("task.answers") ? recipe.Task!.Answers
+        var kind = settings.Has("task.answers") ? recipe.Task!.Answers
             : AnswerShapes.KindOf(distinct.ConvertAll(example => example.Answer));
-        var isChecked = Overrides.Has("judge.form") ? recipe.ChecksFaithfulness
+        var isChecked = settings.Has("judge.form") ? recipe.ChecksFaithfulness
             : kind == AnswerKind.Text && FaithfulnessScore.Suits(distinct.ConvertAll(e => e.ToDescription()));
         var systems = examples.Select(e => e.Prompt[0] is { Role: Role.System } first ? first.Content : null);
         var common = systems.Distinct().ToList() is [var only] ? only : null;
@@ -120,7 +115,7 @@ internal sealed class TaskPlanner(AlignOptions options, List<string> files, Clus
         recipe = recipe with { Stages = stages, Control = stages.Count > 1 ? stages[0].Name : null };
         return recipe with
         {
-            Stages = stages.ConvertAll(s => Overrides.Touches(recipe, s.Name, "epochs") ? s with { Steps = 0 } : s),
+            Stages = stages.ConvertAll(s => settings.Touches(recipe, s.Name, "epochs") ? s with { Steps = 0 } : s),
         };
     }
 

@@ -11,7 +11,7 @@ internal static class LibraryCall
     public static Task<T> Run<T>(Func<Task<T>> work, IProgress<RunUpdate>? progress, CancellationToken cancellation) =>
         Task.Run(async () =>
         {
-            // Numbers pass through recipes as text.
+            // Notes and errors spell their numbers as the console's do.
             CultureInfo.CurrentCulture = CultureInfo.InvariantCulture;
             if (progress is not null)
                 Notes.RedirectTo(note => progress.Report(new RunUpdate(note)));

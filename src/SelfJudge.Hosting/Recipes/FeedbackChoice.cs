@@ -1,8 +1,8 @@
 using SelfJudge.Answering;
-using SelfJudge.Answering.Graders;
 using SelfJudge.Hosting.Sessions;
 using SelfJudge.Preferences.Methods;
 using SelfJudge.Preferences.Recipes;
+using SelfJudge.Preferences.Templates;
 
 namespace SelfJudge.Hosting.Recipes;
 
@@ -14,71 +14,66 @@ internal sealed record FeedbackChoice(IReadOnlyList<string> Graders, IReadOnlyLi
 
     public bool HasTeacher => Teachers.Count > 0;
 
-    /// <param name="own">The user's other settings, which are applied after these.</param>
+    /// <summary>Their settings, followed by the user's own.</summary>
     /// <param name="read">Reads the recipe with some settings.</param>
     /// <exception cref="UserError">A grader is wrong, or the recipe has no stage for it.</exception>
-    public List<string> Settings(ClusterAddress? cluster, IEnumerable<string> own, Func<string[], Recipe> read)
+    public RecipeOverrides Before(RecipeOverrides own, ClusterAddress? cluster, Func<RecipeOverrides, Recipe> read)
     {
         if (HasTeacher == Labels is null)
             throw new UserError("--teacher and --labels go together: name who labels, and how many prompts");
         if (!HasGraders && !HasTeacher && Kl is null)
-            return [];
+            return own;
         var graders = ClusterGraders.Resolve(Graders, "--grader", cluster);
         var word = Teachers is [(TeacherRecipe.Person or JudgeRef.Oracle.Word) and var named] ? named : null;
         var teachers = word is null ? ClusterGraders.Resolve(Teachers, "--teacher", cluster) : [];
         List<GraderRecipe> all = [.. graders, .. teachers.Where(teacher => !graders.Exists(teacher.IsSameAs))];
         if (all.CountBy(grader => grader.Name).FirstOrDefault(name => name.Value > 1).Key is { } twice)
             throw new UserError($"--grader and --teacher are both called {twice}: write NAME= before one of them");
-        List<string> settings = all.Count > 0 ? [GraderSpec.Setting(all)] : [];
+        RecipeOverrides settings = all.Count > 0 ? [new("judge.graders", all)] : [];
         // Settings of the teacher make sense only once it is there.
-        var others = new RecipeOverrides(own).Given.Where(setting => !setting.IsWithin("stages.*.teacher.*"));
-        var recipe = read([.. settings, .. others.Select(setting => setting.Setting)]);
-        if (Kl is { } kl)
-            settings.AddRange(Bounded(recipe, kl));
-        if (!HasGraders && !HasTeacher)
-            return settings;
-        settings.AddRange(HasTeacher ? Taught(recipe, word ?? NameOf(teachers), Labels!.Value) : Graded(recipe));
-        if (graders.Count > 0 && recipe is { Evaluation.Judge: null, Data.WorldPairs: 0 })
-            settings.Add($"evaluation.judge={NameOf(graders)}");
+        var recipe = read([.. settings, .. own.Where(setting => !setting.IsWithin("stages.*.teacher.*"))]);
+        if (Kl is not null)
+            settings.AddRange(StagesFor("--kl", recipe, spec => spec.Keys.Contains("kl")).SelectMany(Bounded));
+        if (HasTeacher)
+            settings.AddRange(Taught(recipe, new() { Grader = word ?? NameOf(teachers), Labels = Labels!.Value }));
+        else if (HasGraders)
+            settings.AddRange(Graded(recipe));
+        var needsJudge = recipe is { Evaluation.Judge: null, Data.WorldPairs: 0 };
+        if (needsJudge && HasGraders)
+            settings.Add(new("evaluation.judge", NameOf(graders)));
         // The model that the run starts from has not learned to judge.
-        else if (recipe is { Evaluation.Judge: null, Data.WorldPairs: 0, ProbeReader: null }
-            && recipe.EvaluationJudge() is JudgeRef.Start)
-            settings.Add($"evaluation.judge='{recipe.Stages[^1].Name}'");
-        return settings;
+        else if (needsJudge && HasTeacher && recipe.ProbeReader is null && recipe.EvaluationJudge() is JudgeRef.Start)
+            settings.Add(new("evaluation.judge", recipe.Stages[^1].Name));
+        return [.. settings, .. own];
 
         string NameOf(List<GraderRecipe> some) =>
-            some.SequenceEqual(all) ? GraderRecipe.All : $"'{GraderSum.Of(some).Judge.Name}'";
+            some.SequenceEqual(all) ? GraderRecipe.All : GraderSum.Of(some).Judge.Name;
     }
 
     // A distance takes the place of the recipe's own loss and labels.
-    private static List<string> Bounded(Recipe recipe, double kl) =>
-        recipe.Stages.Index().Where(stage => stage.Item.Spec.Keys.Contains("kl"))
-            .Select(stage => $"stages.{stage.Index}")
-            .SelectMany(stage => new[] { $"{stage}.loss={{}}", $"{stage}.labels={{}}", $"{stage}.kl={kl}" })
-            .ToList() is [_, ..] settings
-            ? settings : throw new UserError($"--kl: the recipe {recipe.Name} has no self-judge stage; take one that "
-            + "has, such as graded");
+    private RecipeOverrides Bounded(int stage) =>
+        [new($"stages.{stage}.loss", null), new($"stages.{stage}.labels", null), new($"stages.{stage}.kl", Kl)];
 
-    private static List<string> Graded(Recipe recipe)
+    private static IEnumerable<RecipeOverride> Graded(Recipe recipe)
     {
-        var settings = new List<string>();
-        foreach (var (i, stage) in recipe.Stages.Index().Where(stage => stage.Item.Spec.IsRollout))
+        foreach (var i in StagesFor("--grader", recipe, spec => spec.IsRollout, "stage that samples"))
         {
-            settings.Add($"stages.{i}.{(stage.Spec.IsRewarded ? "reward" : "judge")}={GraderRecipe.All}");
+            yield return new($"stages.{i}.{(recipe.Stages[i].Spec.IsRewarded ? "reward" : "judge")}", GraderRecipe.All);
             // A margin is meant for a model's log-odds, and would drop pairs that a grader tells apart.
-            if (stage.Labels.AreUsed)
-                settings.Add($"stages.{i}.labels={{}}");
+            if (recipe.Stages[i].Labels.AreUsed)
+                yield return new($"stages.{i}.labels", null);
         }
-        return settings.Count > 0 ? settings
-            : throw new UserError($"--grader: the recipe {recipe.Name} has no stage that samples; take one that has, "
-            + "such as graded");
     }
 
-    private static string[] Taught(Recipe recipe, string teacher, int labels) =>
-        recipe.Stages.Index()
-            .LastOrDefault(stage => stage.Item.Spec.Keys.Contains("teacher")) is { Item: not null, Index: var last }
-            ? [$"judge.form={(recipe.ProbeReader is null ? "pointwise" : "probe")}",
-                $"stages.{last}.teacher={{grader: {teacher}, labels: {labels}}}"]
-            : throw new UserError($"--teacher: the recipe {recipe.Name} has no self-judge stage; take one that has, "
-            + "such as graded");
+    private static RecipeOverrides Taught(Recipe recipe, TeacherRecipe teacher) =>
+    [
+        new("judge.form", recipe.ProbeReader is null ? JudgeForm.Pointwise : JudgeForm.Probe),
+        new($"stages.{StagesFor("--teacher", recipe, spec => spec.Keys.Contains("teacher"))[^1]}.teacher", teacher),
+    ];
+
+    private static List<int> StagesFor(string option, Recipe recipe, Func<MethodSpec, bool> suits,
+        string kind = "self-judge stage") =>
+        recipe.Stages.Index().Where(s => suits(s.Item.Spec)).Select(s => s.Index).ToList() is [_, ..] found ? found
+            : throw new UserError($"{option}: the recipe {recipe.Name} has no {kind}; take one that has, "
+                + "such as graded");
 }

@@ -23,10 +23,10 @@ internal static partial class RunPreflight
 
     /// <summary>Says which rules a recipe gets that names no revision.</summary>
     /// <param name="named">The recipe's file or name.</param>
-    public static void NoteRevision(string named, IEnumerable<string> settings)
+    public static void NoteRevision(string named, RecipeOverrides settings)
     {
         var why = File.Exists(named) ? "as the recipe names none" : "the rules of this built-in recipe";
-        if (named != "smoke" && !new RecipeOverrides(settings).Has("revision")
+        if (named != "smoke" && !settings.Has("revision")
             && !RevisionKey().IsMatch(File.ReadAllText(ShippedRecipes.Named(named))))
             Notes.Tell($"revision {Revisions.Second}, {why}: --set revision={Revisions.First} repeats a result "
                 + $"of version 0.1.0, revision={Revisions.Latest} takes the newest rules");

@@ -27,7 +27,7 @@ internal static class RunRecipe
     /// from.</exception>
     /// <exception cref="InvalidDataException">The model folder is not one that can be used.</exception>
     public static (Recipe Recipe, FileTrainingData? Data) Load(string path, string? model, IReadOnlyList<string> data,
-        IReadOnlyList<string> judgeTemplates, IEnumerable<string> settings)
+        IReadOnlyList<string> judgeTemplates, RecipeOverrides settings)
     {
         data = FindData(data);
         foreach (var template in judgeTemplates)
@@ -79,7 +79,7 @@ internal static class RunRecipe
     /// <exception cref="UserError">There is no model folder, or a name means nothing.</exception>
     /// <exception cref="DataException">A row cannot be read.</exception>
     public static (Recipe Recipe, TrainingData? Data) LoadForPlan(string path, string? model, IReadOnlyList<string> data,
-        IEnumerable<string> settings, IReadOnlyList<string>? judgeTemplates = null)
+        RecipeOverrides settings, IReadOnlyList<string>? judgeTemplates = null)
     {
         data = FindData(data);
         var recipe = Resolve(Read(path, model, data, judgeTemplates ?? [], settings), isPlan: true);
@@ -102,8 +102,20 @@ internal static class RunRecipe
     /// looked at.</summary>
     /// <exception cref="RecipeException">The file or a setting is wrong.</exception>
     public static Recipe Read(string path, string? model, IReadOnlyList<string> data, IReadOnlyList<string> judgeTemplates,
-        IEnumerable<string> settings) =>
-        ShippedRecipes.Read(path, [.. Named(model, data, judgeTemplates), .. settings]);
+        RecipeOverrides settings)
+    {
+        var named = RecipeOverrides.IfGiven("model.path", model);
+        var files = DataOf(data);
+        if (data.Count > 0)
+            named.AddRange([new("data.pairs", files.Pairs), new("data.sources", files.Sources),
+                new("data.prompts", null), new("data.world_pairs", 0), new("data.world", files.World)]);
+        if (judgeTemplates.Count > 0)
+            named.Add(new("judge.templates", judgeTemplates));
+        return ShippedRecipes.Read(path, [.. named, .. settings]);
+    }
+
+    public static DataRecipe DataOf(IReadOnlyList<string> files) => files is [var only] ? new() { Pairs = only }
+        : new() { Sources = [.. files.Select(file => new DataSource { Path = file })] };
 
     /// <summary>Tells the user what is odd in a recipe.</summary>
     public static void Warn(string warning) => Notes.Say($"warning: {warning}");
@@ -210,31 +222,6 @@ internal static class RunRecipe
                 throw new UserError($"{key} {folder} cannot judge: {e.Message}");
             }
     }
-
-    /// <summary>The settings that options stand for.</summary>
-    public static IEnumerable<string> Named(string? model, IReadOnlyList<string> data, IReadOnlyList<string> judgeTemplates)
-    {
-        if (model is not null)
-            yield return $"model.path={Scalar(model)}";
-        if (data.Count > 0)
-        {
-            yield return "data.world_pairs=0";
-            yield return "data.world=meadow";
-            yield return "data.prompts=null";
-            yield return data.Count == 1 ? $"data.pairs={Scalar(data[0])}" : "data.pairs=null";
-            yield return data.Count == 1 ? "data.sources=[]"
-                : $"data.sources=[{string.Join(", ", data.Select(d => $"{{path: {Quoted(d)}}}"))}]";
-        }
-        if (judgeTemplates.Count > 0)
-            yield return $"judge.templates=[{string.Join(", ", judgeTemplates.Select(Quoted))}]";
-    }
-
-    // A path that YAML would read as something else is quoted; others stay as their user wrote them.
-    private static string Scalar(string text) =>
-        text.All(c => char.IsAsciiLetterOrDigit(c) || c is '/' or '_' or '-' or '.') ? text : Quoted(text);
-
-    /// <summary>A text as the value of a setting.</summary>
-    public static string Quoted(string text) => $"'{text.Replace("'", "''", StringComparison.Ordinal)}'";
 
     private static List<string> TemplatesOf(IReadOnlyList<string> named) =>
         [.. named.Select(t => JudgeTemplate.IsFile(t) ? Existing(t, "judge.templates")! : t)];

@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using SelfJudge.Answering;
 using SelfJudge.Preferences.Recipes;
+using SelfJudge.Preferences.Yaml;
 
 namespace SelfJudge.Hosting.Recipes;
 
@@ -32,18 +33,21 @@ internal static partial class ShippedRecipes
 
     /// <summary>Reads a recipe's file, or a built-in one by its name or its <see cref="PathOf"/>.</summary>
     /// <exception cref="RecipeException">The recipe or a setting is wrong.</exception>
-    public static Recipe Read(string fileOrName, params string[] settings)
+    public static Recipe Read(string fileOrName, params RecipeOverrides settings)
     {
         var path = Named(fileOrName);
         if (Names.FirstOrDefault(name => Find(name) == path) is not { } builtIn)
-            return RecipeFile.Load(path, settings, RunRecipe.Warn);
+            return RecipeFile.ReadLeniently(() => RecipeFile.TreeOf(path), path, settings, RunRecipe.Warn);
         var resource = typeof(ShippedRecipes).Assembly.GetManifestResourceStream(Resources[builtIn])!;
         using var text = new StreamReader(resource);
-        return RecipeFile.ParseLeniently(text.ReadToEnd(), path, settings, RunRecipe.Warn);
+        var yaml = text.ReadToEnd();
+        return RecipeFile.ReadLeniently(() => YamlReader.Read(yaml, line => $"{path}:{line}"), path, settings,
+            RunRecipe.Warn);
     }
 
     /// <summary>A recipe by name, with settings on top.</summary>
-    public static Recipe Load(string name, IReadOnlyList<string> settings) => RunRecipe.Load(PathOf(name), null, [], [], settings).Recipe;
+    public static Recipe Load(string name, IReadOnlyList<string> settings) =>
+        RunRecipe.Load(PathOf(name), null, [], [], [.. settings]).Recipe;
 
     /// <summary>The file that a user means by a path or by the name of a built-in recipe. A file goes first. A path that ends in
     /// .yaml is returned even if it is missing, so that the reader reports it.</summary>

@@ -1,6 +1,7 @@
 using SelfJudge.Answering;
 using SelfJudge.Modeling.Checkpoints;
 using SelfJudge.Preferences.Recipes;
+using SelfJudge.Preferences.Templates;
 
 namespace SelfJudge.Hosting.Recipes;
 
@@ -9,7 +10,7 @@ internal static class TaughtJudge
 {
     /// <summary>The settings by which a model's probe goes on judging; none if it has learned no labels.</summary>
     /// <exception cref="UserError">The model that the probe reads is gone.</exception>
-    public static string[] Settings(string model, string toDrop = "--set judge.probe.from=null")
+    public static RecipeOverrides Settings(string model, string toDrop = "--set judge.probe.from=null")
     {
         if (ProbeFile.Find(model) is not { Preference.Pairs: var pairs } probe)
             return [];
@@ -20,8 +21,8 @@ internal static class TaughtJudge
             + $"{toDrop} drops it");
         return
         [
-            $"judge.probe.from={RunRecipe.Quoted(model)}", $"judge.probe.reader={RunRecipe.Quoted(probe.ReaderPath)}",
-            $"judge.probe.relevance={probe.RelevanceWeight}", $"judge.probe.likelihood={probe.LikelihoodWeight}",
+            new("judge.probe.from", model), new("judge.probe.reader", probe.ReaderPath),
+            new("judge.probe.relevance", probe.RelevanceWeight), new("judge.probe.likelihood", probe.LikelihoodWeight),
         ];
     }
 
@@ -34,7 +35,7 @@ internal static class TaughtJudge
             || recipe.Stages.Any(stage => stage.Spec.TeachesJudging)
             || Settings(model, "--judge-form pairwise") is not [_, ..] settings)
             return recipe;
-        return RecipeFile.With(recipe, recipe.Name, ["judge.form=probe", .. settings]);
+        return RecipeFile.With(recipe, recipe.Name, [new("judge.form", JudgeForm.Probe), .. settings]);
     }
 
     public static void NoteIfDropped(Recipe recipe)

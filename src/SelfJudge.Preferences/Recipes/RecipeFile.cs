@@ -23,17 +23,14 @@ public static class RecipeFile
     /// <summary>Reads a recipe, but ignores keys that a stage's method lacks and reports them to <paramref name="warn"/>.</summary>
     /// <exception cref="RecipeException">The file or a setting is wrong; the message says where and how.</exception>
     public static Recipe Load(string path, IEnumerable<string>? settings, Action<string> warn) =>
-        ReadLeniently(() => TreeOf(path), path, settings, warn);
+        ReadLeniently(() => TreeOf(path), path, [.. settings ?? []], warn);
 
-    /// <summary>The same for a text.</summary>
-    internal static Recipe ParseLeniently(string yaml, string name, string[] settings, Action<string> warn) =>
-        ReadLeniently(() => YamlReader.Read(yaml, line => $"{name}:{line}"), name, settings, warn);
-
-    private static Recipe ReadLeniently(Func<YamlValue?> read, string name, IEnumerable<string>? settings,
+    /// <summary>The same for any source.</summary>
+    internal static Recipe ReadLeniently(Func<YamlValue?> read, string name, RecipeOverrides settings,
         Action<string> warn)
     {
         var unused = new List<(string Place, string Key)>();
-        var recipe = Read(read, name, [.. settings ?? []], ofRun: false, unused);
+        var recipe = Read(read, name, settings, ofRun: false, unused);
         if (unused.Count > 0)
             warn($"{unused[0].Place}: ignored, because the stage's method does not use it: "
                 + string.Join(", ", unused.Select(u => u.Key)));
@@ -48,8 +45,8 @@ public static class RecipeFile
 
     /// <summary>Puts settings on top of a recipe, and checks the result.</summary>
     /// <exception cref="RecipeException">The result or a setting is wrong.</exception>
-    internal static Recipe With(Recipe recipe, string name, IEnumerable<string> settings) =>
-        Read(() => YamlReader.Read(Render(recipe), _ => name), name, [.. settings], ofRun: false);
+    internal static Recipe With(Recipe recipe, string name, RecipeOverrides settings) =>
+        Read(() => YamlReader.Read(Render(recipe), _ => name), name, settings, ofRun: false);
 
     /// <summary>Parses a recipe from text without validating it or opening the files that it names.</summary>
     /// <exception cref="RecipeException">The text is not a recipe.</exception>
@@ -89,10 +86,10 @@ public static class RecipeFile
     /// <summary>A group of keys or a list of groups as the value of a setting, without what has its default.</summary>
     internal static string RenderValue(object value) => Serializer.Serialize(Plain(value, null, onlyChosen: true)!);
 
-    private static YamlValue? TreeOf(string path) =>
+    internal static YamlValue? TreeOf(string path) =>
         File.Exists(path) ? YamlReader.ReadFile(path) : throw new RecipeException($"{path}: no such recipe file");
 
-    private static Recipe Read(Func<YamlValue?> read, string name, IReadOnlyList<string> settings, bool ofRun,
+    private static Recipe Read(Func<YamlValue?> read, string name, RecipeOverrides settings, bool ofRun,
         List<(string Place, string Key)>? unused = null)
     {
         if (settings.Count > MostSettings)
@@ -104,7 +101,7 @@ public static class RecipeFile
         // checked, and whoever brought a problem in is named.
         for (var i = settings.Count; i > 0; i--)
             if (KeyOfProblem(i - 1) != problem.Key)
-                throw new RecipeException($"{RecipeSettings.Place(settings[i - 1])}: {problem.Key}: {problem.What}");
+                throw new RecipeException($"{settings[i - 1].Value.Place}: {problem.Key}: {problem.What}");
         throw new RecipeException($"{PlaceOf(root, problem.Key)}: {problem.Key}: {problem.What}");
 
         (Recipe Recipe, YamlMap Root) Bound(int count) => Bind(read, name, settings.Take(count), ofRun, unused);
@@ -123,8 +120,8 @@ public static class RecipeFile
         }
     }
 
-    private static (Recipe Recipe, YamlMap Root) Bind(Func<YamlValue?> read, string name, IEnumerable<string> settings, bool ofRun,
-        List<(string Place, string Key)>? unused = null)
+    private static (Recipe Recipe, YamlMap Root) Bind(Func<YamlValue?> read, string name,
+        IEnumerable<RecipeOverride> settings, bool ofRun, List<(string Place, string Key)>? unused = null)
     {
         try
         {
@@ -159,7 +156,7 @@ public static class RecipeFile
     }
 
     // Groups as maps of the keys that they have, for the serializer.
-    private static object? Plain(object? value, MethodSpec? method, bool onlyChosen = false)
+    internal static object? Plain(object? value, MethodSpec? method, bool onlyChosen = false)
     {
         if (value is StageRecipe stage)
             method = stage.Spec;

@@ -1,11 +1,18 @@
+using System.Globalization;
 using SelfJudge.Preferences.Settings;
 using SelfJudge.Preferences.Yaml;
 
 namespace SelfJudge.Preferences.Recipes;
 
-/// <summary>One setting of the form <c>key=value</c>, parsed.</summary>
-internal sealed record RecipeOverride(string Setting, string[] Keys, YamlValue Value)
+/// <summary>A key of a recipe with a new value, from <c>--set</c> or from another option.</summary>
+internal sealed record RecipeOverride(string[] Keys, YamlValue Value)
 {
+    /// <param name="value">Of the key's own type. Null gives the key its default.</param>
+    public RecipeOverride(string path, object? value)
+        : this(path.Split('.'), TreeOf(RecipeFile.Plain(value, null, onlyChosen: true), $"the option for {path}"))
+    {
+    }
+
     public string Path => string.Join('.', Keys);
 
     /// <summary>Null if the value is a list or a group.</summary>
@@ -14,16 +21,21 @@ internal sealed record RecipeOverride(string Setting, string[] Keys, YamlValue V
     /// <summary>The name or number of the stage that it is for; null if it is for no single stage.</summary>
     public string? Stage => Keys is ["stages", var stage, ..] ? stage : null;
 
+    /// <summary>Lets a user's settings stand in one list with typed values.</summary>
+    public static implicit operator RecipeOverride(string setting) => Parse(setting);
+
     /// <exception cref="RecipeException">It has no key, or its value is not YAML.</exception>
     public static RecipeOverride Parse(string setting)
     {
-        var place = RecipeSettings.Place(setting);
+        // An address is not repeated: it may hold a secret.
+        var isAddress = setting.Contains("://", StringComparison.Ordinal);
+        var place = isAddress ? $"--set {setting.Split('=')[0]}=…" : $"--set {setting}";
         if (setting.Split('=', 2) is not [[_, ..] path, var text])
             throw new RecipeException($"{place}: write it as key=value");
         try
         {
             var value = YamlReader.Read(text, _ => place) ?? new YamlScalar(place, "", IsPlain: true);
-            return new RecipeOverride(setting, path.Split('.'), value);
+            return new RecipeOverride(path.Split('.'), value);
         }
         catch (InvalidDataException e)
         {
@@ -47,18 +59,27 @@ internal sealed record RecipeOverride(string Setting, string[] Keys, YamlValue V
     }).Prepend(this);
 
     private IEnumerable<RecipeOverride> Below(string key, YamlValue value) =>
-        new RecipeOverride(Setting, [.. Keys, key], value).Flattened();
+        new RecipeOverride([.. Keys, key], value).Flattened();
+
+    private static YamlValue TreeOf(object? plain, string place) => plain switch
+    {
+        List<object?> list => new YamlList(place, list.ConvertAll(item => TreeOf(item, place))),
+        OrderedDictionary<string, object?> group => new YamlMap(place,
+            new(group.Select(key => KeyValuePair.Create(key.Key, new YamlEntry(place, TreeOf(key.Value, place)))))),
+        _ => new YamlScalar(place, Convert.ToString(plain, CultureInfo.InvariantCulture)!, IsPlain: plain is null),
+    };
 }
 
 /// <summary>Says which keys of a recipe the user has set, however they were written.</summary>
-internal sealed class RecipeOverrides(IEnumerable<string> settings)
+internal sealed class RecipeOverrides : List<RecipeOverride>
 {
-    public IReadOnlyList<RecipeOverride> Given { get; } = [.. settings.Select(RecipeOverride.Parse)];
-
     /// <summary>Null if no revision is set.</summary>
     public RevisionRules? Rules => int.TryParse(Value("revision"), out var number) ? new(number) : null;
 
-    private List<RecipeOverride> Flat => field ??= [.. Given.SelectMany(setting => setting.Flattened())];
+    private List<RecipeOverride> Flat => [.. this.SelectMany(setting => setting.Flattened())];
+
+    /// <summary>The setting of an option; none if the option was left out.</summary>
+    public static RecipeOverrides IfGiven(string path, object? value) => value is null ? [] : [new(path, value)];
 
     /// <summary>Whether that key, or one below it, is set.</summary>
     public bool Has(string pattern) => Flat.Exists(setting => setting.IsWithin(pattern));

@@ -7,15 +7,12 @@ namespace SelfJudge.Preferences.Recipes;
 /// since elements of a list go by their name or their place.</summary>
 internal static class RecipeSettings
 {
-    /// <summary>What error messages call a setting. An address is not repeated: it may hold a secret.</summary>
-    public static string Place(string setting) =>
-        $"--set {(setting.Contains("://", StringComparison.Ordinal) ? $"{setting.Split('=')[0]}=…" : setting)}";
-
     /// <exception cref="RecipeException">The setting names no key of a recipe, or a whole element of a list.</exception>
-    public static void Apply(YamlMap root, string setting)
+    public static void Apply(YamlMap root, RecipeOverride setting)
     {
-        var place = Place(setting);
-        var (_, keys, value) = RecipeOverride.Parse(setting);
+        var keys = setting.Keys;
+        var value = setting.Value.Select(text => text); // A copy, because later settings may change it.
+        var place = value.Place;
         YamlValue node = root;
         var type = typeof(Recipe);
         for (var i = 0; i < keys.Length; i++)

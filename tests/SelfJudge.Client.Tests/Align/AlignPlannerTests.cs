@@ -20,7 +20,7 @@ public sealed class AlignPlannerTests
     public void Few_pairs_get_a_control_only_if_a_setting_is_for_it(string setting, bool hasControl)
     {
         var data = RecipeData.Load(new DataRecipe { WorldPairs = 20 }, 1);
-        var planner = new AlignPlanner(data, new FixedMachine(), new([setting])) { ChoosesStages = true };
+        var planner = new AlignPlanner(data, new FixedMachine(), [setting]) { ChoosesStages = true };
         Assert.Equal(hasControl, planner.ForLabels(Recipe).Control is not null);
     }
 
@@ -32,7 +32,7 @@ public sealed class AlignPlannerTests
     public void A_stages_key_stays_however_the_stage_is_named(string setting, int measureEvery)
     {
         var speeds = new RunSpeeds(Recipe.Stages.ToDictionary(stage => stage.Name, _ => 1.0), 0.1, 0.1, 0.1);
-        var budget = new TimeBudget(speeds, 8, 8, new([setting])) { Pairs = 80 };
+        var budget = new TimeBudget(speeds, 8, 8, [setting]) { Pairs = 80 };
         Assert.Equal(measureEvery, budget.Fit(Recipe, TimeSpan.FromHours(1)).Stages[0].MeasureEvery);
     }
 

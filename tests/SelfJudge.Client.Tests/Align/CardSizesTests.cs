@@ -74,7 +74,7 @@ public sealed class CardSizesTests : IDisposable
         RunPreflight.TargetOf(new("cuda:0", dtype),
             new CudaCard("a card", gigabytes * 1_000_000_000L, new(capability, 0), new(12, 8)));
 
-    private static CardSizes Sizes(int gigabytes, string setting) => new(new([setting]),
+    private static CardSizes Sizes(int gigabytes, string setting) => new([setting],
         recipe => new RunPlanner(recipe, null, Target(gigabytes)).Plan(dryRun: false, _ => { }, default));
 
     private Recipe Shipped(params string[] settings)

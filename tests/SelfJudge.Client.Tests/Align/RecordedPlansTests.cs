@@ -47,6 +47,15 @@ public sealed class RecordedPlansTests : IDisposable
         Assert.Equal(await File.ReadAllTextAsync(file), plan);
     }
 
+    [Fact]
+    public async Task Numbers_reach_the_recipe_in_any_culture()
+    {
+        CultureInfo.CurrentCulture = new("") { NumberFormat = { NumberDecimalSeparator = "," } };
+        var recipe = await _folder.Plan(Unlabelled with { Model = ModelWithProbe(), Kl = 2.5 });
+        Assert.Equal(2.5, recipe.Stages[0].Kl);
+        Assert.Equal(0.25, recipe.Judge.Probe.Relevance);
+    }
+
     private async Task<AlignOptions> OptionsOf(string name) => name switch
     {
         "pairs" => Pairs(200),

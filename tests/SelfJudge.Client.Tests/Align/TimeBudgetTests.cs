@@ -71,5 +71,5 @@ public sealed class TimeBudgetTests
     public void A_time_has_a_unit(string text, double? seconds) => Assert.Equal(seconds, Duration.Parse(text)?.TotalSeconds);
 
     private static TimeBudget Budget(params string[] set) =>
-        new(Speeds, 230, 230, new(set.Except([""]).Select(key => $"{key}=1")));
+        new(Speeds, 230, 230, [.. set.Except([""]).Select(key => $"{key}=1")]);
 }
