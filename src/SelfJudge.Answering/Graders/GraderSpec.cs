@@ -33,9 +33,6 @@ internal static partial class GraderSpec
         return graders;
     }
 
-    /// <summary>The setting that gives a recipe these graders.</summary>
-    public static string Setting(IEnumerable<GraderRecipe> graders) => $"judge.graders={RecipeFile.RenderValue(graders.ToList())}";
-
     private static GraderRecipe Described(string text, string option) => text.Split(':', 2) switch
     {
         [""] => throw new UserError($"{option}: write {Forms}"),
