@@ -2,7 +2,6 @@ using SelfJudge.Answering;
 using SelfJudge.Answering.Models;
 using SelfJudge.Hosting.Recipes;
 using SelfJudge.Hosting.Sessions;
-using SelfJudge.Preferences.Data;
 using SelfJudge.Preferences.Data.Tasks;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Preferences.Templates;
@@ -33,13 +32,26 @@ internal sealed class Alignment(AlignOptions options, ClusterAddress? cluster, P
     /// <exception cref="UserError">The options contradict each other, or the run does not fit.</exception>
     public async Task<Recipe> Plan(CancellationToken cancellation)
     {
+        var planner = new AlignPlanner(Draft(), options, _settings, machine) { IsForCluster = cluster is not null };
+        try
+        {
+            return await planner.Fit(cancellation);
+        }
+        catch (ArgumentException e)
+        {
+            throw new UserError(e.Message); // a template that this tokenizer or length has no room for
+        }
+    }
+
+    private PlanDraft Draft()
+    {
         if (Earlier is { Earlier.Task: not null } taught)
-            return await new CorrectionPlanner(taught, options, _settings, Files).Plan(machine, cancellation);
+            return new CorrectionPlanner(taught, options, _settings, Files).Draft();
         RecipeOverrides written = [.. _settings.TakeLast(options.Settings.Count)];
         var hasOwnLayout = options.Recipe is not null || written.Has("data.columns");
         if (options.Fill is not null
             || HasPairs && !hasOwnLayout && Files.TrueForAll(f => TaskRows.HoldsExamples(f, options.Columns)))
-            return await new TaskPlanner(options, _settings, Files, cluster, machine).Plan(cancellation);
+            return new TaskPlanner(options, _settings, Files, cluster).Draft();
         if (HasPairs && !hasOwnLayout && options.Columns is null
             && TaskRows.ColumnsOfUnknownTable(Files[0]) is [_, _, ..] columns)
             throw new UserError($"{Files[0]} has the columns {string.Join(", ", columns)}. For examples, name the "
@@ -49,47 +61,8 @@ internal sealed class Alignment(AlignOptions options, ClusterAddress? cluster, P
         var continued = FindContinued();
         if (continued is not null && options.TopLayers)
             throw new UserError("--top-layers: a continued run keeps its own layers, so leave this option out");
-        var (recipe, data, shipped) = continued is null ? New() : Continue(continued);
-        if (HasPairs && data.Pairs.Count == 0)
-            throw NoPairs();
-        recipe = options.TopLayers ? AdapterLayers.AboveProbe(recipe) : recipe;
-        try
-        {
-            return await Fit(recipe, data, shipped, cancellation);
-        }
-        catch (ArgumentException e)
-        {
-            throw new UserError(e.Message); // a template that this tokenizer or length has no room for
-        }
-    }
-
-    private async Task<Recipe> Fit(Recipe recipe, TrainingData data, string? shipped, CancellationToken cancellation)
-    {
-        var planner = new AlignPlanner(data, machine, _settings)
-        {
-            ChoosesStages = shipped == "align-probe",
-            ChoosesSizes = shipped is not null && recipe.Rules.SizesForCard,
-        };
-        recipe = shipped is null ? recipe : planner.WithRates(recipe);
-        recipe = options.Recipe is null ? planner.ForLabels(recipe) : recipe;
-        recipe = cluster is null ? await planner.WithinMemory(recipe, cancellation) : recipe;
-        if (options.Time is null && Untimed(recipe, data) is { } untimed)
-            return untimed;
-        if (cluster is not null)
-            Notes.Say("the time is planned by this machine's speed; on faster model hosts the run ends sooner");
-        var time = options.Time ?? TimeSpan.FromHours(1);
-        return await planner.WithinTime(recipe, time, cancellation);
-    }
-
-    // Null if the run needs a time to know its size.
-    private Recipe? Untimed(Recipe recipe, TrainingData data)
-    {
-        var isContinued = recipe.Continues is not null && options.Recipe is null;
-        if (isContinued && ContinuedRecipe.WithOnePass(recipe, data, _settings) is { } once)
-            return once;
-        // A person should see the first pair at once, and takes a time of their own.
-        var asksPerson = recipe is { ProbeReader: not null, Stages: [.., { Teacher.IsPerson: true }] };
-        return asksPerson && !HasPairs ? recipe : null;
+        var draft = continued is null ? New() : Continue(continued);
+        return HasPairs && draft.Data.Pairs.Count == 0 ? throw NoPairs() : draft;
     }
 
     private ContinuedRecipe? FindContinued()
@@ -108,16 +81,16 @@ internal sealed class Alignment(AlignOptions options, ClusterAddress? cluster, P
         return null;
     }
 
-    private (Recipe, TrainingData, string? Shipped) Continue(ContinuedRecipe continued)
+    private PlanDraft Continue(ContinuedRecipe continued)
     {
         ContinuedRecipe.CheckCanWait(continued.Earlier.Run, cluster);
         var read = continued.Read(Files, _feedback.Before(_settings, cluster, some => continued.Read(Files, some)));
         continued.Announce(read);
         var (recipe, data) = RunRecipe.Checked(read);
-        return (recipe, data ?? RecipeData.Load(recipe.Data, recipe.Seed), null);
+        return new(recipe, data ?? RecipeData.Load(recipe.Data, recipe.Seed));
     }
 
-    private (Recipe, TrainingData, string? Shipped) New()
+    private PlanDraft New()
     {
         var isShipped = options.Recipe is null;
         var hasLabels = HasPairs || _feedback.HasGraders || _feedback.HasTeacher;
@@ -138,7 +111,7 @@ internal sealed class Alignment(AlignOptions options, ClusterAddress? cluster, P
             some => RunRecipe.Read(path, options.Model, Files, [], some));
         var (recipe, data) = RunRecipe.Load(path, options.Model, Files, [], settings);
         return data is null || recipe.Model.Path is null ? throw NoPairs()
-            : (recipe, data, isShipped ? shipped.Name : null);
+            : new(recipe, data, HasOptionalStages: isShipped && shipped.Name == "align-probe");
     }
 
     private static UserError NoPairs() =>

@@ -51,8 +51,8 @@ internal sealed class CardSizes(RecipeOverrides settings, Func<Recipe, Task<RunP
         foreach (var (before, after) in recipe.Stages.Zip(larger.Stages))
             if (after.Prompts != before.Prompts)
                 seconds[after.Name] *= (double)after.Prompts / before.Prompts;
-        var stages = larger.Stages.Select(stage => WithFewerCheckpoints(recipe, stage, seconds[stage.Name]));
-        return (larger with { Stages = [.. stages] }, speeds with { Steps = seconds });
+        larger = larger.WithEach(stage => WithFewerCheckpoints(recipe, stage, seconds[stage.Name]));
+        return (larger, speeds with { Steps = seconds });
     }
 
     // A teacher is asked between steps, so its stage keeps them.
@@ -71,7 +71,7 @@ internal sealed class CardSizes(RecipeOverrides settings, Func<Recipe, Task<RunP
         // The plan does not count a second model that reads for the probe.
         foreach (var size in recipe.Judge.Probe.Reader is null ? sizes : [])
         {
-            var larger = recipe with { Stages = [.. recipe.Stages.Select(stage => resize(stage, size))] };
+            var larger = recipe.WithEach(stage => resize(stage, size));
             if (!larger.Stages.SequenceEqual(recipe.Stages) && await plan(larger) is var planned
                 && planned.Stages.All(stage => stage.DeviceBytes <= UsedShare * planned.Memory))
                 return larger;

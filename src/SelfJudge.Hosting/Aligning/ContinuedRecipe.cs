@@ -1,7 +1,6 @@
 using SelfJudge.Answering;
 using SelfJudge.Hosting.Recipes;
 using SelfJudge.Hosting.Sessions;
-using SelfJudge.Preferences.Data;
 using SelfJudge.Preferences.Methods;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Preferences.Settings;
@@ -14,9 +13,6 @@ namespace SelfJudge.Hosting.Aligning;
 /// <summary>The recipe with which <c>align</c> continues a run.</summary>
 internal sealed class ContinuedRecipe(Continuation earlier, bool hasPairs, bool hasTeacher, bool hasGraders)
 {
-    // Fewer steps would not reach a new distance. More are fitted to the time.
-    private const int FewestSteps = 12, MostUntimedSteps = 100;
-
     private readonly Recipe _next = earlier.Next(needsWinner: false);
 
     public Continuation Earlier => earlier;
@@ -86,17 +82,6 @@ internal sealed class ContinuedRecipe(Continuation earlier, bool hasPairs, bool 
             RunRecipe.Warn($"this judge takes the place of the one that {earlier.Run.Name} learned from");
         if (hasPairs && !recipe.IsProbed(stage))
             RunRecipe.Warn("only a probe learns more pairs. These give their prompts, and check the judge");
-    }
-
-    /// <summary>The recipe with one pass over its prompts; null if that is long enough to need a time.</summary>
-    public static Recipe? WithOnePass(Recipe recipe, TrainingData data, RecipeOverrides settings)
-    {
-        var stage = recipe.Stages[0];
-        var isSet = settings.Touches(recipe, stage.Name, "steps") || settings.Touches(recipe, stage.Name, "epochs");
-        if (isSet || stage.Kl == 0 || data.PromptCount is not { } prompts)
-            return recipe;
-        var steps = Math.Max(FewestSteps, 1 + (prompts - 1) / stage.Prompts);
-        return steps > MostUntimedSteps ? null : recipe with { Stages = [stage with { Steps = steps }] };
     }
 
     // The new model is compared with the one that it continues.

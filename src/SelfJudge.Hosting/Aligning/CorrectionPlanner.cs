@@ -11,7 +11,7 @@ using SelfJudge.Runs.Reporting;
 
 namespace SelfJudge.Hosting.Aligning;
 
-/// <summary>Makes the recipe of a run that continues a task with corrected results or more examples.</summary>
+/// <summary>Drafts the recipe of a run that continues a task with corrected results or more examples.</summary>
 internal sealed class CorrectionPlanner(Continuation earlier, AlignOptions options, RecipeOverrides settings,
     List<string> files)
 {
@@ -19,7 +19,7 @@ internal sealed class CorrectionPlanner(Continuation earlier, AlignOptions optio
 
     private string Name => earlier.Run.Name;
 
-    public async Task<Recipe> Plan(PlanMachine machine, CancellationToken cancellation)
+    public PlanDraft Draft()
     {
         CheckOptions();
         var draft = WithSettings(earlier.Next(needsWinner: true) with { Data = RunRecipe.DataOf(files) });
@@ -31,8 +31,7 @@ internal sealed class CorrectionPlanner(Continuation earlier, AlignOptions optio
             Sampling = draft.Sampling with { MaxNewTokens = limit },
             Stages = [Sized(draft.Stages[0], data)],
         });
-        var time = new TaskTime(data, settings, options.Time);
-        return await time.Fit(EpochSteps.Resolve(recipe, data), machine, cancellation);
+        return new(recipe, data);
     }
 
     private Recipe WithSettings(Recipe recipe) =>

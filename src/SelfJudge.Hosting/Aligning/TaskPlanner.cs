@@ -13,19 +13,19 @@ using SelfJudge.Runs.Reporting;
 
 namespace SelfJudge.Hosting.Aligning;
 
-/// <summary>Makes the recipe of a run that learns a task from examples, and tells the user what it will do.</summary>
+/// <summary>Drafts the recipe of a run that learns a task from examples, and tells the user what it will do.</summary>
 internal sealed class TaskPlanner(AlignOptions options, RecipeOverrides settings, List<string> files,
-    ClusterAddress? cluster, PlanMachine machine)
+    ClusterAddress? cluster)
 {
     private const int EpochsOfTexts = 3, EpochsOfOthers = 10, EnoughSteps = 400;
     private const int MostUntimedSteps = 64, MostPasses = 3, ShownCharacters = 300;
 
-    public async Task<Recipe> Plan(CancellationToken cancellation)
+    public PlanDraft Draft()
     {
         CheckOptions();
         var columns = new TaskColumns(options, files);
         var (task, leftOut) = columns.Choose();
-        var draft = Draft(task);
+        var draft = Outline(task);
         var rows = TaskRows.Read(draft.Task!, draft.Data, columns.Sheets);
         var data = new ExampleData(draft, null, rows);
         if (Corrections.Describe(data.Rows) is { } found)
@@ -33,14 +33,10 @@ internal sealed class TaskPlanner(AlignOptions options, RecipeOverrides settings
         TaskColumns.CheckCount(files[0], data.Examples.DistinctBy(example => example.Key).Count());
         draft = WithStages(ForExamples(RunRecipe.Resolve(draft, isPlan: false), data.Examples), data);
         var recipe = RunRecipe.Resolve(RecipeFile.With(draft, "align", settings), isPlan: false);
-        recipe = options.TopLayers ? AdapterLayers.AboveProbe(recipe) : recipe;
         AdapterLayers.Check(recipe);
         data = TaskFit.Read(recipe, rows);
         Announce(recipe, data, leftOut);
-        var planner = new AlignPlanner(data, machine, settings);
-        recipe = planner.WithRates(EpochSteps.Resolve(recipe, data));
-        recipe = cluster is null ? await planner.WithinMemory(recipe, cancellation) : recipe;
-        return await new TaskTime(data, settings, options.Time).Fit(recipe, machine, cancellation);
+        return new(recipe, data);
     }
 
     /// <summary>The first given option that means nothing for a task; null if there is none.</summary>
@@ -67,7 +63,7 @@ internal sealed class TaskPlanner(AlignOptions options, RecipeOverrides settings
     }
 
     // Enough of the recipe to read its data and its model.
-    private Recipe Draft(TaskRecipe task) => RecipeFile.With(new Recipe
+    private Recipe Outline(TaskRecipe task) => RecipeFile.With(new Recipe
     {
         Name = "examples",
         Revision = Revisions.Seventh,
@@ -113,10 +109,7 @@ internal sealed class TaskPlanner(AlignOptions options, RecipeOverrides settings
         if (data.PromptCount is > 0 and var prompts && (isGraded || recipe.ChecksFaithfulness))
             stages.Add(isGraded ? Graded(SelfPlay(prompts)) : SelfPlay(prompts));
         recipe = recipe with { Stages = stages, Control = stages.Count > 1 ? stages[0].Name : null };
-        return recipe with
-        {
-            Stages = stages.ConvertAll(s => settings.Touches(recipe, s.Name, "epochs") ? s with { Steps = 0 } : s),
-        };
+        return recipe.WithEach(s => settings.Touches(recipe, s.Name, "epochs") ? s with { Steps = 0 } : s);
     }
 
     // A grader's scores may be of any size, so likelihood could outweigh them.

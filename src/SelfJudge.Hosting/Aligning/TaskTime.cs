@@ -2,6 +2,7 @@ using SelfJudge.Answering;
 using SelfJudge.Preferences.Data.Tasks;
 using SelfJudge.Preferences.Methods;
 using SelfJudge.Preferences.Recipes;
+using SelfJudge.Runs.Planning;
 using SelfJudge.Runs.Reporting;
 
 namespace SelfJudge.Hosting.Aligning;
@@ -13,23 +14,20 @@ internal sealed class TaskTime(ExampleData data, RecipeOverrides settings, TimeS
 {
     private const double SmallestShare = 0.25;
 
-    private static readonly TimeSpan Measuring = TimeSpan.FromSeconds(2);
-
     /// <exception cref="UserError">The time is too short.</exception>
-    public async Task<Recipe> Fit(Recipe recipe, PlanMachine machine, CancellationToken cancellation)
+    public Recipe Fit(Recipe recipe, RunSpeeds speeds)
     {
-        var speeds = await machine.Measure(recipe, data, Measuring, cancellation);
         var blank = recipe.Task!.Fill is null ? 0 : data.Rows.Count(row => row.Given is null);
         var answering = (2 * data.HeldOut.Count + blank) * speeds.Answer;
         double Seconds(StageRecipe stage) => stage.Steps * speeds.Steps[stage.Name];
 
         // Self-play gives way first, because it builds on the examples.
-        foreach (var stage in time is null ? [] : recipe.Stages.Reverse().Where(stage => IsOpen(recipe, stage)))
+        foreach (var stage in time is null ? [] : recipe.Stages.Reverse().Where(s => !settings.SetsLength(recipe, s)))
         {
             var excess = Math.Max(0, answering + recipe.Stages.Sum(Seconds) - time!.Value.TotalSeconds);
             var fewest = Math.Ceiling(SmallestShare * Math.Min(stage.Steps, stage.Spec.IsRollout ? 16 : 400));
             var cut = stage with { Steps = (int)Math.Max(fewest, stage.Steps - excess / speeds.Steps[stage.Name]) };
-            recipe = recipe with { Stages = [.. recipe.Stages.Select(other => other == stage ? cut : other)] };
+            recipe = recipe.WithEach(other => other == stage ? cut : other);
         }
         var total = answering + recipe.Stages.Sum(Seconds);
         if (total > 1.25 * time?.TotalSeconds)
@@ -40,7 +38,4 @@ internal sealed class TaskTime(ExampleData data, RecipeOverrides settings, TimeS
         Notes.Tell($"  the check{(blank > 0 ? " and the blank cells" : "")}: {Duration.Text(answering)}");
         return recipe;
     }
-
-    private bool IsOpen(Recipe recipe, StageRecipe stage) =>
-        !settings.Touches(recipe, stage.Name, "steps") && !settings.Touches(recipe, stage.Name, "epochs");
 }

@@ -90,16 +90,13 @@ internal sealed class TimeBudget(RunSpeeds speeds, int heldOutPairs, int heldOut
     private Recipe Sized(Recipe recipe, double seconds)
     {
         recipe = WithMeasurements(recipe, seconds);
-        recipe = recipe with
-        {
-            Stages = [.. recipe.Stages.Select(s => IsOpen(recipe, s) ? s with { Steps = Steps(recipe, s, seconds) } : s)],
-        };
+        recipe = recipe.WithEach(s => IsOpen(recipe, s) ? s with { Steps = Steps(recipe, s, seconds) } : s);
         if (recipe.ProbeReader is not null)
             recipe = WithProbe(recipe, seconds);
         var sampling = recipe.Stages.Where(s => s.Spec.IsRollout && IsOpen(recipe, s)).ToList();
         var left = Math.Max(0, seconds - Seconds(recipe)) / Math.Max(1, sampling.Count);
         StageRecipe Longer(StageRecipe stage) => stage with { Steps = stage.Steps + Count(left, speeds.Steps[stage.Name]) };
-        return recipe with { Stages = [.. recipe.Stages.Select(s => sampling.Contains(s) ? Longer(s) : s)] };
+        return recipe.WithEach(stage => sampling.Contains(stage) ? Longer(stage) : stage);
     }
 
     private Recipe WithMeasurements(Recipe recipe, double seconds)
@@ -144,8 +141,7 @@ internal sealed class TimeBudget(RunSpeeds speeds, int heldOutPairs, int heldOut
         return Math.Min(stage.Steps, Math.Max(FewestSteps, Count(share * seconds, speeds.Steps[stage.Name])));
     }
 
-    private bool IsOpen(Recipe recipe, StageRecipe stage) => stage.Kl != 0
-        && !settings.Touches(recipe, stage.Name, "steps") && !settings.Touches(recipe, stage.Name, "epochs");
+    private bool IsOpen(Recipe recipe, StageRecipe stage) => stage.Kl != 0 && !settings.SetsLength(recipe, stage);
 
     private static int Count(double seconds, double each) => (int)Math.Min(Math.Round(seconds / each), int.MaxValue / 2);
 }

@@ -37,9 +37,8 @@ internal static class AdapterLayers
         if (first == count || recipe.Stages.All(stage => stage.Adapter is null))
             throw new UserError("--top-layers needs an adapter and a model of several layers: leave it out");
         int[] top = [.. Enumerable.Range(first, count - first)];
-        StageRecipe OnTop(StageRecipe stage) =>
-            stage.Adapter is { Layers: [] } adapter ? stage with { Adapter = adapter with { Layers = top } } : stage;
-        return recipe with { Stages = [.. recipe.Stages.Select(OnTop)] };
+        return recipe.WithEach(stage =>
+            stage.Adapter is { Layers: [] } adapter ? stage with { Adapter = adapter with { Layers = top } } : stage);
     }
 
     /// <summary>How much higher a learning rate must be for fewer layers to move a model as far as all would.</summary>

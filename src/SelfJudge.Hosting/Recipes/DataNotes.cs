@@ -1,5 +1,4 @@
 using SelfJudge.Answering;
-using SelfJudge.Modeling.Checkpoints;
 using SelfJudge.Modeling.Tokenizers;
 using SelfJudge.Preferences.Data;
 using SelfJudge.Preferences.Recipes;
@@ -29,14 +28,12 @@ internal static class DataNotes
 
     /// <summary>What does not fit: steps larger than the data, and text that is cut.</summary>
     /// <param name="data">Null for the built-in world, whose sentences are short.</param>
-    /// <param name="folder">The model's, whose tokenizer measures; null for one of random weights.</param>
-    public static void Print(Recipe recipe, FileTrainingData? data, string? folder)
+    public static void Print(Recipe recipe, FileTrainingData? data)
     {
         if (data is null)
             return;
         var notes = DataFit.Steps(recipe, data).Concat(RepeatedPairs(recipe, data)).ToList();
-        var encoder = folder is null ? null : ModelFolder.ReadEncoder(folder, recipe.Model.DialogueTemplate, recipe.Model.MaxLength)
-            .With(recipe.Model.Thinking, recipe.Revision);
+        var encoder = recipe.Model.Path is null ? null : TaskFit.EncoderOf(recipe);
         if (encoder is not null)
         {
             DataFit.CheckRoles(data, encoder);

@@ -68,7 +68,7 @@ internal static class RunRecipe
             ModelFolder.Check(used, recipe.Model.DialogueTemplate);
             CheckWorld(recipe.Data, used);
         }
-        DataNotes.Print(recipe, read, folder);
+        DataNotes.Print(recipe, read);
         TaughtJudge.NoteIfDropped(recipe);
         return (recipe.Stages.All(s => s.Epochs == 0) ? recipe
             : EpochSteps.Resolve(recipe, read ?? RecipeData.Load(recipe.Data, recipe.Seed)), read);

@@ -122,6 +122,9 @@ public sealed record Recipe
         };
     }
 
+    internal Recipe WithEach(Func<StageRecipe, StageRecipe> change) =>
+        this with { Stages = [.. Stages.Select(change)] };
+
     /// <summary>The form in which a stage learns to judge, or asks its judge.</summary>
     /// <exception cref="ArgumentException">The file of its template cannot be read.</exception>
     public JudgeForm FormOf(StageRecipe stage) => JudgeTemplate.ByName(TemplatesOf(stage)[0]).Form;

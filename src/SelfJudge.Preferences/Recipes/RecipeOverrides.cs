@@ -1,4 +1,5 @@
 using System.Globalization;
+using SelfJudge.Preferences.Methods;
 using SelfJudge.Preferences.Settings;
 using SelfJudge.Preferences.Yaml;
 
@@ -90,6 +91,9 @@ internal sealed class RecipeOverrides : List<RecipeOverride>
     /// <summary>Whether a stage's key is set, under the stage's name or its number.</summary>
     public bool Touches(Recipe recipe, string stage, string key = "*") => Has($"stages.{stage}.{key}")
         || Has($"stages.{recipe.Stages.TakeWhile(other => other.Name != stage).Count()}.{key}");
+
+    public bool SetsLength(Recipe recipe, StageRecipe stage) =>
+        Touches(recipe, stage.Name, "steps") || Touches(recipe, stage.Name, "epochs");
 
     /// <summary>Whether a key that takes a stage's name is given this one.</summary>
     public bool RefersTo(string stage) => Flat.Exists(setting => setting.Text == stage

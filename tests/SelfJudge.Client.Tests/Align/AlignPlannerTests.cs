@@ -20,7 +20,8 @@ public sealed class AlignPlannerTests
     public void Few_pairs_get_a_control_only_if_a_setting_is_for_it(string setting, bool hasControl)
     {
         var data = RecipeData.Load(new DataRecipe { WorldPairs = 20 }, 1);
-        var planner = new AlignPlanner(data, new FixedMachine(), [setting]) { ChoosesStages = true };
+        var draft = new PlanDraft(Recipe, data, HasOptionalStages: true);
+        var planner = new AlignPlanner(draft, PlanFolder.Llama, [setting], new FixedMachine());
         Assert.Equal(hasControl, planner.ForLabels(Recipe).Control is not null);
     }
 

@@ -1,4 +1,3 @@
-using SelfJudge.Abstractions;
 using SelfJudge.Answering;
 using SelfJudge.Hosting;
 using SelfJudge.Hosting.Aligning;

@@ -1,3 +1,4 @@
+using SelfJudge.Answering;
 using SelfJudge.Preferences.Data.Tasks;
 using SelfJudge.Preferences.Tasks;
 
@@ -36,5 +37,17 @@ public sealed class TaskPlannerTests : IDisposable
         var sheet = _folder.Write("a.csv", "item,note,way", 60, n => $"P-{n % 30},Trip {n % 30},{n % 30} km");
         var recipe = await _folder.Plan(PlanFolder.Llama with { Data = [sheet], Fill = "way" });
         Assert.Equal(["note"], recipe.Task!.From);
+    }
+
+    [Fact]
+    public async Task Corrections_that_do_not_fit_the_memory_are_refused()
+    {
+        var first = _folder.Write("a.csv", "question,answer", 20, n => $"Is {n} due?,kind {n % 2}");
+        var more = _folder.Write("b.csv", "question,answer", 2, n => $"Was {n} due?,kind {n}");
+        var options = await _folder.After(PlanFolder.Llama with { Data = [first] }) with { Data = [more] };
+
+        var refusal = await Assert.ThrowsAsync<UserError>(() => _folder.Plan(options, new(memory: 1000)));
+
+        Assert.StartsWith("stage SFT needs", refusal.Message);
     }
 }

@@ -9,11 +9,7 @@ public static class EpochSteps
 {
     /// <summary>The recipe with every stage's epochs turned into steps: ⌈epochs · examples / examples per step⌉.</summary>
     public static Recipe Resolve(Recipe recipe, TrainingData data) => recipe.Stages.All(s => s.Epochs == 0) ? recipe
-        : recipe with
-        {
-            Stages =
-            [.. recipe.Stages.Select(s => s.Epochs == 0 ? s : s with { Steps = Steps(recipe, s, data), Epochs = 0 })]
-        };
+        : recipe.WithEach(s => s.Epochs == 0 ? s : s with { Steps = Steps(recipe, s, data), Epochs = 0 });
 
     private static int Steps(Recipe recipe, StageRecipe stage, TrainingData data)
     {
