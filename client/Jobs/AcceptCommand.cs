@@ -20,7 +20,7 @@ internal static class AcceptCommand
             // A silo that restarts would otherwise serve another model than the rest.
             var served = await StoredRunStates.Served(StoredRunStates.ClustersOf([run], null));
             ServedRuns.CheckNotServed(run, model => RunId.RealPath(model) == RunId.RealPath(run.Path), served);
-            await LineCheck.Accept(run);
+            await RunOutcome.Accept(run);
             Console.WriteLine($"{run.Name} now hands on its own weights; runs that have begun keep theirs");
         });
         return command;

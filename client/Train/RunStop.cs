@@ -32,7 +32,7 @@ internal sealed class RunStop : IDisposable
 
     internal static string Message(RunStatus status, long? checkpoint, bool hasLabels = false)
     {
-        var awaited = !status.Stages.Contains(status.Stage) ? $"waiting for the {status.Stage}, with which the run ends"
+        var awaited = !status.Stages.Contains(status.Stage) ? $"stopping the {status.Stage}"
             : status.StageSteps == 0 || status.Step >= status.StageSteps ? $"stopping at the end of {status.Stage}"
             : $"stopping at the end of step {status.Step + 1} of {status.Stage}";
         var saved = checkpoint is { } step ? $"checkpoint step-{step} is on disk"

@@ -52,7 +52,7 @@ public sealed class RunViewTests
     [InlineData("JSFT", 9, 9, null, "stopping at the end of JSFT; press Ctrl-C again to end at once: no step is on disk yet")]
     [InlineData("JSFT", 0, 0, null, "stopping at the end of JSFT; press Ctrl-C again to end at once: no step is on disk yet")]
     [InlineData("evaluation", 0, 0, 3L,
-        "waiting for the evaluation, with which the run ends; press Ctrl-C again to end at once: checkpoint step-3 is on disk")]
+        "stopping the evaluation; press Ctrl-C again to end at once: checkpoint step-3 is on disk")]
     public void Who_stops_a_run_hears_what_is_waited_for_and_what_is_safe(string stage, int step, int steps, long? checkpoint,
         string message) =>
         Assert.Equal(message, RunStop.Message(TestStatus.Of(RunState.Cancelling, stage, step, steps), checkpoint));

@@ -12,21 +12,4 @@ internal static class FirstFailure
         await foreach (var ended in Task.WhenEach(tasks))
             await ended;
     }
-
-    /// <summary>Starts tasks and returns their results in order. The first failure cancels the others.</summary>
-    public static async Task<T[]> Cancels<T>(Func<CancellationToken, IEnumerable<Task<T>>> start)
-    {
-        using var abandon = new CancellationTokenSource();
-        var tasks = start(abandon.Token).ToList();
-        try
-        {
-            await OrAll(tasks);
-        }
-        catch
-        {
-            await abandon.CancelAsync();
-            throw;
-        }
-        return await Task.WhenAll(tasks);
-    }
 }

@@ -1,25 +1,17 @@
-using SelfJudge.Abstractions;
-using SelfJudge.Grains.Judging;
-using SelfJudge.Grains.Replicas;
-using SelfJudge.Grains.Training;
-using SelfJudge.Modeling.Checkpoints;
 using SelfJudge.Preferences.Evaluation;
 using SelfJudge.Preferences.Judging;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Preferences.Sampling;
 using SelfJudge.Preferences.Statistics;
-using SelfJudge.Preferences.Templates;
-using SelfJudge.Runs.Folders;
+using SelfJudge.Runs.Evaluation;
 using SelfJudge.Runs.Judging;
-using SelfJudge.Runs.Logs;
 using SelfJudge.World;
 
 namespace SelfJudge.Grains.Runs;
 
 /// <summary>Win rates of a run's policies against its baseline, by the judge that its recipe names.</summary>
-internal sealed class RunComparison(string runId, RunRequest request, Recipe recipe, EvaluationJudge judge,
-    IReadOnlyList<JudgeKind> kinds, IReadOnlyList<IReadOnlyList<Turn>> prompts, PolicyScores baseline, IGrainFactory grains,
-    PhaseMeter phase, Func<PolicyScores, int, int[]> idsOf) : IDisposable
+internal sealed class RunComparison(string runId, Recipe recipe, EvaluationJudge judge, EvaluationScores scores,
+    PolicyScores baseline, ModelAnswers answers, EvaluationPhases phases) : IDisposable
 {
     private readonly Dictionary<PolicyScores, Estimate> _known = new() { [baseline] = new Estimate(0.5, 0.5, 0.5) };
     private readonly List<PairJudgment> _judgments = [];
@@ -69,37 +61,16 @@ internal sealed class RunComparison(string runId, RunRequest request, Recipe rec
 
     private async Task<IReadOnlyList<PairJudgment>> Judge(PolicyScores policy)
     {
-        var opened = _opened ??= await Open();
+        _opened ??= await answers.OpenJudge(judge.Judge, baseline.Name, TaughtForms.OfEvaluation(recipe, judge.Judge));
+        var prompts = scores.Prompts;
         var batch = $"{runId}//evaluation/judge/{policy.Name}";
-        phase.Begin($"judging {policy.Name}", prompts.Count);
-        var judged = await FirstFailure.Cancels(cancellation => prompts.Select((prompt, i) => phase.Count(opened.Compare(
-            new Candidates(prompt, [policy.Answers[i], baseline.Answers[i]])
+        var judged = await phases.Run($"judging {policy.Name}", prompts.Count, (i, cancellation) => _opened.Compare(
+            new Candidates(prompts[i], [policy.Answers[i], baseline.Answers[i]])
             {
-                Ids = IsGraded ? new SampledIds([], [idsOf(policy, i), idsOf(baseline, i)]) : null,
-            }, [(0, 1)], recipe.Deterministic ? new Cohort(batch, prompts.Count, i) : null, cancellation))));
+                Ids = IsGraded ? new SampledIds([], [scores.IdsOf(policy, i), scores.IdsOf(baseline, i)]) : null,
+            }, [(0, 1)], recipe.Deterministic ? new Cohort(batch, prompts.Count, i) : null, cancellation));
         if (IsGraded && ScoreGain.Of(policy.Name, [.. judged.Select(j => j.Grades!)]) is { } gain)
             _gains.Add(gain);
         return [.. judged.Select(j => j.OfTwo)];
-    }
-
-    private async Task<IJudge> Open()
-    {
-        if (judge.Judge.Kind is not null)
-            return JudgeKind.Of(judge.Judge, kinds).Open(judge.Judge);
-        var loaded = await Load(judge.Judge, RunEvaluation.StageOf(baseline.Name), runId, request, grains);
-        return new RemoteJudge(grains, loaded.Host, loaded.Id, TaughtForms.OfEvaluation(recipe, judge.Judge),
-            judge.Judge == recipe.ProbeReader ? ProbeFile.Find(request.Folder) : null);
-    }
-
-    /// <summary>Loads a judge on the trainer's host, which checks a stage's model before it loads it.</summary>
-    /// <param name="loadedStage">A stage whose model is there already.</param>
-    public static async Task<LoadedModel> Load(JudgeRef judge, string? loadedStage, string runId, RunRequest request, IGrainFactory grains)
-    {
-        var source = JudgeCatalog.Of(judge, runId, RequestedRecipes.Of(request), new RunFolder(request.Folder));
-        var stage = judge switch { JudgeRef.Stage own => own.Of, JudgeRef.Start => null, _ => loadedStage };
-        var loaded = await grains.GetGrain<ITrainerGrain>(runId).EnsureLoaded(request, stage);
-        foreach (var model in source.Models)
-            await grains.GetGrain<IModelLoaderGrain>(loaded.Host).Load(model, owner: null);
-        return loaded with { Id = source.Id };
     }
 }

@@ -21,16 +21,21 @@ using SelfJudge.Runs.Logs;
 
 namespace SelfJudge.Grains.Runs;
 
-/// <summary>The end of a run: every stage's model answers held-out prompts, some of them by tournament too, a judge compares the answers,
-/// and the outcome is written.</summary>
+/// <summary>The end of every run: its models answer and are measured, one is chosen, and all is written.</summary>
 internal sealed class RunEvaluation(string runId, RunRequest request, Recipe recipe, RunFolder folder, IReadOnlyList<StageSummary> stages,
-    TrainingData data, IGrainFactory grains, PhaseMeter phase, Action<string> warn)
+    TrainingData data, IGrainFactory grains, IReadOnlyList<JudgeKind> kinds, PhaseMeter phase, Action<string> warn,
+    CancellationToken cancellation)
 {
     private const int BracketSamples = 8;
 
-    private readonly EvaluationHosts _hosts = new(runId, request, recipe, stages, grains, warn);
     private readonly HostLog _log = new(folder);
     private readonly EvaluationScores _scores = new(recipe, data);
+    private readonly EvaluationPhases _phases = new(phase, cancellation);
+
+    private ExampleData? Examples => data as ExampleData;
+
+    private ModelAnswers Answers =>
+        field ??= new(runId, request, recipe, stages, grains, _phases, Examples?.Card, kinds, warn);
 
     private IReadOnlyList<IReadOnlyList<Turn>> Prompts => _scores.Prompts;
 
@@ -44,45 +49,55 @@ internal sealed class RunEvaluation(string runId, RunRequest request, Recipe rec
     // A run that chooses its result must know whether it made the user's model worse.
     private bool HasStartAsRival => recipe.Control is not null && recipe.Model.Path is not null;
 
-    /// <summary>The stage for a model's name in tables; null for the model that the run starts from.</summary>
-    public static string? StageOf(string model) => model == EvaluationRecipe.Start ? null : model;
-
-    public async Task Run(IReadOnlyList<JudgeKind> kinds, Func<double> elapsed)
+    public async Task Run(Func<double> elapsed)
     {
-        RunOutcome? outcome = null;
-        SupervisedResult? supervised;
-        YardstickResult? measured = null;
+        var outcome = new RunOutcome(recipe, folder, stages);
+        RunResult result;
         try
         {
-            if (data is ExampleData examples)
-                outcome = await new TaskEvaluation(runId, recipe, folder, examples, _hosts, grains, phase).Run(stages);
-            else
-                await Answer();
-            supervised = await new SupervisedEvaluation(recipe, _hosts, grains).Run(data);
-            if (recipe is { CanBeRejected: true, Task: null, Continues.Yardstick: true })
-                measured = await new YardstickEvaluation(runId, request, recipe, _hosts, grains, phase).Run(kinds);
+            var paired = await new YardstickEvaluation(recipe, folder, Answers, _phases).Run(Examples);
+            await Answer(paired);
             await CompleteLineage();
+            result = await Measure(await outcome.OfTraining(elapsed()));
+            result = outcome.Choose(result, paired, Examples);
+            if (result.Task is { } task)
+                result = result with { Task = await Finish(task, result.Handover?.Model ?? recipe.Stages[^1].Name) };
         }
         finally
         {
-            await _hosts.Leave();
+            await Answers.Leave();
         }
-        using var comparison = _scores.Baseline is not { } baseline ? null
-            : new RunComparison(runId, request, recipe, EvaluationJudge.Of(recipe), kinds, Prompts, baseline, grains, phase, _scores.IdsOf);
-        outcome ??= await _scores.Outcome(folder, stages, comparison is null ? null : comparison.WinRateOf, () =>
-            comparison?.Judge());
-        if (recipe is { CanBeRejected: true, Task: null })
-        {
-            outcome.Yardstick = measured;
-            outcome.Chosen = new LineCheck(folder, recipe).Reject(measured);
-        }
-        await outcome.Write(elapsed(), supervised);
+        await outcome.Write(result with { TotalSeconds = elapsed() }, _scores.Answers);
     }
 
-    private async Task Answer()
+    private async Task<RunResult> Measure(RunResult result)
+    {
+        var supervised = await new SupervisedEvaluation(recipe, Answers, grains, cancellation).Run(data);
+        using var comparison = _scores.Baseline is not { } baseline ? null
+            : new RunComparison(runId, recipe, EvaluationJudge.Of(recipe), _scores, baseline, Answers, _phases);
+        result = await _scores.AddTo(result, comparison is null ? null : comparison.WinRateOf);
+        return result with { EvaluationJudge = comparison?.Judge(), Supervised = supervised };
+    }
+
+    private async Task<TaskResult> Finish(TaskResult task, string chosen)
+    {
+        if (task.Warning is not null)
+            warn(task.Warning);
+        if (recipe is { Task.Fill: not null, Batch: null })
+            await new SheetFill(recipe, folder, Examples!, Answers, _phases).Run(chosen);
+        return await Task.Run(() => TaskSummary.WithAnswers(task, Examples!.Card, folder, recipe));
+    }
+
+    private async Task Answer(PairedScores? paired)
     {
         if (Prompts.Count == 0)
             return;
+        if (recipe.Task is not null)
+        {
+            _scores.AddPolicy(PairedScores.RivalOf(recipe), paired!.Rows.Select(row => row.Before!));
+            _scores.AddPolicy(recipe.Stages[^1].Name, paired.Rows.Select(row => row.After!));
+            return;
+        }
         if (_scores.IsShownOnly || recipe.Evaluation is { } evaluation
             && (evaluation.Baseline == EvaluationRecipe.Start || evaluation.Rejection.Contains(EvaluationRecipe.Start) || HasStartAsRival))
             await Evaluate(EvaluationRecipe.Start);
@@ -101,16 +116,15 @@ internal sealed class RunEvaluation(string runId, RunRequest request, Recipe rec
         var sizes = recipe.Evaluation?.Rejection.Contains(stage) == true ? recipe.Evaluation.RejectionSamples : [];
         var models = await Load(stage);
         var samples = sizes.DefaultIfEmpty(1).Max();
-        phase.Begin($"answers of {stage}", Prompts.Count);
-        var outcomes = await FirstFailure.Cancels(cancellation =>
-            Prompts.Select((prompt, i) => phase.Count(Answer(Request(models, stage, prompt, i, samples), stage, cancellation))));
+        var outcomes = await _phases.Run($"answers of {stage}", Prompts.Count, (i, stop) =>
+            GrainOf($"{stage}/{i}").Play(Request(models, stage, i, samples), stop));
         _scores.AddAnswers(stage, outcomes);
         // The same samples serve every smaller tournament.
         foreach (var n in Powers(samples))
         {
-            phase.Begin($"{stage}, tournaments of {n}", n == samples ? 0 : outcomes.Length);
             var brackets = n == samples ? [.. outcomes.Select(o => o.Bracket)]
-                : await Task.WhenAll(outcomes.Select((o, i) => phase.Count(Play(models, stage, o, i, n))));
+                : await _phases.Run($"{stage}, tournaments of {n}", outcomes.Length, (i, stop) =>
+                    Play(models, stage, outcomes[i], i, n, stop));
             _scores.AddTournaments(stage, n, outcomes, brackets, isPolicy: sizes.Contains(n));
         }
     }
@@ -120,65 +134,56 @@ internal sealed class RunEvaluation(string runId, RunRequest request, Recipe rec
     {
         if (Lineage.Find(folder) is not { } line)
             return;
+        var prompts = line.Prompts.Select(IReadOnlyList<Turn> (text) => [new(Role.User, text)]);
+        var asked = Yardstick.Of(recipe.UsualSampling, prompts.Select(own => recipe.Task?.WithSystem(own) ?? own));
         if (line.Earlier is [{ Answers: [] } first])
             line = line with { Earlier = [first with { Answers = await AnswersOf(recipe.Continues!.Policy) }] };
         var answers = await AnswersOf(recipe.Stages[^1].Name);
         await Task.Run(() => (line with { Own = new RunFigures(folder, recipe).Entry(answers) }).Write(folder));
 
-        IReadOnlyList<Turn> Asked(IReadOnlyList<Turn> prompt) => recipe.Task?.WithSystem(prompt) ?? prompt;
-
-        async Task<string[]> AnswersOf(string stage)
-        {
-            var model = await grains.GetGrain<ITrainerGrain>(runId).EnsureLoaded(request, stage);
-            var replica = grains.GetGrain<IPolicyReplicaGrain>(model.Host);
-            var sampled = await Task.WhenAll(line.Prompts.Select((prompt, i) => replica.Sample(
-                new SampleRequest(model.Id, Asked([new Turn(Role.User, prompt)]), [(ulong)i], recipe.UsualSampling,
-                    null),
-                    default)));
-            return [.. sampled.Select(response => response.Completions[0].Text)];
-        }
+        async Task<List<string>> AnswersOf(string stage) =>
+            (await Answers.Of(stage, asked, stored: _ => null)).ConvertAll(answer => answer.Text);
     }
 
     // If no policy of the run answers by tournament, this plays one prompt's tournament for the report.
     private async Task ShowBracket(string stage)
     {
-        var asked = Request(await Load(stage), stage, Prompts[0], 0, BracketSamples) with { Cohort = null };
-        _scores.Show(stage, await grains.GetGrain<IPromptGrain>($"{runId}//evaluation/{stage}/bracket").Play(asked, default));
+        var asked = Request(await Load(stage), stage, 0, BracketSamples) with { Cohort = null };
+        _scores.Show(stage, await GrainOf($"{stage}/bracket").Play(asked, cancellation));
     }
 
     // 2, 4, … and the number itself.
     private static IEnumerable<int> Powers(int samples) =>
         samples == 1 ? [] : Enumerable.Range(1, 30).Select(i => 1 << i).TakeWhile(n => n < samples).Append(samples);
 
-    private Task<PromptOutcome> Answer(PromptRequest asked, string stage, CancellationToken cancellation) =>
-        grains.GetGrain<IPromptGrain>($"{runId}//evaluation/{stage}/{asked.Index}").Play(asked, cancellation);
+    private IPromptGrain GrainOf(string prompt) => grains.GetGrain<IPromptGrain>($"{runId}//evaluation/{prompt}");
 
     // Loads a model and its prior on each host. A stage's reference is the model that it started from. The model that the run starts from
     // is its own reference.
     private async Task<IReadOnlyList<EvaluatedModel>> Load(string stage)
     {
         var prior = recipe.Evaluation?.Prior ?? new MatchPrior();
-        var reference = prior is { IsUsed: true, Of: PriorModel.Reference } && StageOf(stage) is { } trained
-            ? recipe.StageNamed(trained).From : StageOf(stage);
-        var loaded = await _hosts.Load(StageOf(stage), reference);
+        var made = recipe.AllStages.FirstOrDefault(s => s.Name == stage);
+        var references = prior is { IsUsed: true, Of: PriorModel.Reference }
+            ? await Answers.Load(made?.From ?? EvaluationRecipe.Start) : null;
+        var loaded = await Answers.Load(stage);
         Shards = new(recipe.Rollout.ShardsOn(loaded.Count), Math.Max(1, Prompts.Count));
         foreach (var (host, _) in loaded)
             _log.Samples("evaluation", host);
-        var made = recipe.AllStages.FirstOrDefault(s => s.Name == stage);
         var probe = recipe.ProbeReader is null ? null : ProbeFile.Find(made is null ? folder.Path : folder.OutputOf(recipe, made));
-        var reader = probe is null ? null : await RunComparison.Load(recipe.ProbeReader!, StageOf(stage), runId, request, grains);
-        return [.. loaded.Select(h =>
-            new EvaluatedModel(h.Host, h.Models[0], PriorRequest.Of(prior, h.Models[1]), reader ?? new(h.Host, h.Models[0]), probe))];
+        var reader = probe is null ? null : await Answers.LoadJudge(recipe.ProbeReader!, stage);
+        return [.. loaded.Join(references ?? loaded, model => model.Host, other => other.Host, (model, reference) =>
+            new EvaluatedModel(model.Host, model.Id, PriorRequest.Of(prior, reference.Id), reader ?? model, probe))];
     }
 
-    private PromptRequest Request(IReadOnlyList<EvaluatedModel> models, string stage, IReadOnlyList<Turn> prompt, int index, int samples)
+    private PromptRequest Request(IReadOnlyList<EvaluatedModel> models, string stage, int index, int samples)
     {
         var model = ModelOf(models, index);
         return new PromptRequest
         {
             Revision = recipe.Revision,
             Index = index,
-            Turns = prompt,
+            Turns = Prompts[index],
             PolicyHost = model.Host,
             PolicyModel = model.Id,
             JudgeHost = model.Judge.Host,
@@ -204,7 +209,8 @@ internal sealed class RunEvaluation(string runId, RunRequest request, Recipe rec
             ? new Cohort($"{runId}//evaluation/{asked}/{shard}@{model.Id}", Shards.SizeOf(shard), index - Shards.First(shard)) : null;
     }
 
-    private Task<Bracket> Play(IReadOnlyList<EvaluatedModel> models, string stage, PromptOutcome outcome, int index, int n) =>
+    private Task<Bracket> Play(IReadOnlyList<EvaluatedModel> models, string stage, PromptOutcome outcome, int index,
+        int n, CancellationToken stop) =>
         grains.GetGrain<ITournamentGrain>($"{runId}//evaluation/{stage}/{index}/{n}").Play(new TournamentRequest
         {
             Revision = recipe.Revision,
@@ -218,7 +224,7 @@ internal sealed class RunEvaluation(string runId, RunRequest request, Recipe rec
             Seed = Seeds.Derive(recipe.Seed, index, n),
             Cohort = CohortOf($"{stage}/{n}", index, ModelOf(models, index)),
             Priors = outcome.Priors?.Take(n).ToList(),
-        }, CancellationToken.None);
+        }, stop);
 
     private IReadOnlyList<string> Templates(string stage) =>
         stage == EvaluationRecipe.Start ? recipe.Judge.Templates : recipe.TemplatesOf(recipe.StageNamed(stage));

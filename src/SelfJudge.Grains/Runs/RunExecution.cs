@@ -33,7 +33,7 @@ internal sealed class RunExecution(string runId, RunRequest request, Recipe reci
     private readonly RunFolder _folder = new(request.Folder);
     private readonly HostLog _hosts = new(new RunFolder(request.Folder));
     private readonly RunProgress _progress = new(recipe, time);
-    private readonly TaskCompletionSource _abandoned = new();
+    private readonly TaskCompletionSource _abandoned = new(), _cancelled = new();
     private (DateTimeOffset At, string Cause)? _interruption = interruption;
     private long? _epoch; // of the stage opened last
 
@@ -59,7 +59,7 @@ internal sealed class RunExecution(string runId, RunRequest request, Recipe reci
     public bool HasAdvanced { get; private set; }
 
     /// <summary>Whether a user has asked to cancel it.</summary>
-    public bool IsCancelRequested { get; private set; }
+    public bool IsCancelRequested => _cancelled.Task.IsCompleted;
 
     /// <summary>Whether another execution has taken over the run.</summary>
     public bool IsAbandoned => _abandoned.Task.IsCompleted;
@@ -70,7 +70,7 @@ internal sealed class RunExecution(string runId, RunRequest request, Recipe reci
 
     private ITrainerGrain Trainer => grains.GetGrain<ITrainerGrain>(runId);
 
-    public void Cancel() => IsCancelRequested = true;
+    public void Cancel() => _cancelled.TrySetResult();
 
     /// <summary>Ends the execution as soon as possible, and leaves everything to the one that replaces it.</summary>
     public void Abandon() => _abandoned.TrySetCanceled();
@@ -80,6 +80,10 @@ internal sealed class RunExecution(string runId, RunRequest request, Recipe reci
         try
         {
             await RunStages();
+        }
+        catch (OperationCanceledException) when (IsToEnd)
+        {
+            IsCancelled = true;
         }
         catch (Exception e)
         {
@@ -127,22 +131,16 @@ internal sealed class RunExecution(string runId, RunRequest request, Recipe reci
         foreach (var note in DataFit.Steps(recipe, data))
             warn(note.Text);
         await RunJudges.Check(recipe, remaining, data, Kinds);
-        if (!await TakeOver(data) || !await PlaceTrainer())
-        {
-            IsCancelled = true;
-            return;
-        }
+        await TakeOver(data);
+        await PlaceTrainer();
         // The history that it has taken over decides the split and the order.
         if (recipe.Continues is not null)
             data = await RunPreparation.ReadData(runId, _folder, recipe, catalog);
         foreach (var stage in remaining)
         {
             _progress.Enter(stage);
-            if (IsToEnd || !await RunStage(stage, data))
-            {
-                IsCancelled = true;
-                return;
-            }
+            StopIfAsked();
+            await RunStage(stage, data);
         }
         if (IsAbandoned)
             return;
@@ -151,29 +149,38 @@ internal sealed class RunExecution(string runId, RunRequest request, Recipe reci
         GoOnFrom(0);
         await TripletLog.FinishAsync(_folder);
         await Task.Run(() => Inheritance.Record(_folder, recipe, data));
-        await new RunEvaluation(runId, request, recipe, _folder, _progress.Finished, data, grains, _progress.Evaluating,
-            _progress.Warnings.Add).Run(Kinds, () => _progress.Seconds);
+        using var stop = new CancellationTokenSource();
+        var evaluating = new RunEvaluation(runId, request, recipe, _folder, _progress.Finished, data, grains, Kinds,
+            _progress.Evaluating, _progress.Warnings.Add, stop.Token).Run(() => _progress.Seconds);
+        await Task.WhenAny(evaluating, _cancelled.Task, _abandoned.Task);
+        await stop.CancelAsync();
+        await evaluating;
         if (recipe.ServeAs is { } name && !IsToEnd)
             _progress.Warnings.AddRange(await RunServing.Serve(name, _folder, grains));
     }
 
-    // Returns false if the run was cancelled.
-    private async Task<bool> TakeOver(TrainingData data)
+    private void StopIfAsked()
+    {
+        if (IsToEnd)
+            throw new OperationCanceledException();
+    }
+
+    private async Task TakeOver(TrainingData data)
     {
         var takeover = new Takeover(_folder, recipe);
         while (!IsToEnd && takeover.Awaited is { } run && (Awaited = await EarlierRunWait.Reason(run, grains)) is not null)
             await Task.Delay(Pause, time);
-        if (!IsToEnd)
-            await Task.Run(() => takeover.Copy(data));
-        return !IsToEnd;
+        StopIfAsked();
+        await Task.Run(() => takeover.Copy(data));
     }
 
     // Places the trainer, which writes into the run's folder: on this silo if it has a model host, and otherwise on one that sees the
-    // folder. Returns false if the run was cancelled.
-    private async Task<bool> PlaceTrainer()
+    // folder.
+    private async Task PlaceTrainer()
     {
-        while (!IsToEnd)
+        while (true)
         {
+            StopIfAsked();
             var silo = home ?? await RunHome.FindTrainer(request, grains);
             if (silo is null && !IsUnderWay)
                 throw new RunFolderException($"no silo with a model host sees the run's folder {request.Folder}: start one that does");
@@ -182,12 +189,11 @@ internal sealed class RunExecution(string runId, RunRequest request, Recipe reci
             {
                 RequestContext.Set(IPlacementDirector.PlacementHintKey, silo);
                 if (await Trainer.IsOn(silo))
-                    return true;
+                    return;
             }
             // A silo that saw the folder before an interruption may come back.
             await Task.Delay(silo is null ? Pause : TrainerMoves, time);
         }
-        return false;
     }
 
     public RunStatus Status(RunState state, string? message, bool canResume) => _progress.Complete(new RunStatus
@@ -209,8 +215,7 @@ internal sealed class RunExecution(string runId, RunRequest request, Recipe reci
         _interruption = null;
     }
 
-    // Returns false where the run was cancelled.
-    private async Task<bool> RunStage(StageRecipe stage, TrainingData data)
+    private async Task RunStage(StageRecipe stage, TrainingData data)
     {
         var opening = await Trainer.OpenStage(new StageAssignment(request, stage.Name));
         _progress.Warnings.AddRange(opening.Warnings);
@@ -226,12 +231,11 @@ internal sealed class RunExecution(string runId, RunRequest request, Recipe reci
             WarnOfProbe(stage);
         _progress.BeginSteps();
         var isSkipped = doubt is not null && recipe.IsOnTrial(stage) || stage is { Kl: 0, Teacher: null };
-        if (!isSkipped && !await (stage.Spec.IsRollout ? RunRollouts(stage, data, opening) : RunSteps()))
-            return false;
+        if (!isSkipped)
+            await (stage.Spec.IsRollout ? RunRollouts(stage, data, opening) : RunSteps());
         _progress.Finished.Add(await Follow(Trainer.FinishStage(_epoch)));
         FinishedStages.Write(_folder, _progress.Finished);
         WarnOfProbe(stage);
-        return true;
     }
 
     private void WarnOfProbe(StageRecipe stage)
@@ -240,21 +244,19 @@ internal sealed class RunExecution(string runId, RunRequest request, Recipe reci
             _progress.Warnings.AddRange([.. probe.Warnings().Except(_progress.Warnings)]);
     }
 
-    private async Task<bool> RunSteps()
+    private async Task RunSteps()
     {
         while (_progress.Last!.Step < _progress.Last.Steps)
         {
-            if (IsToEnd)
-                return false;
+            StopIfAsked();
             Progress(await Follow(Trainer.TrainOnData(_epoch)));
         }
-        return true;
     }
 
     // Self-training (section 3.2): the prompts of a step sample, judge and hand over their triplets, and the trainer steps when all have.
     // The next step's prompts start as soon as this step is queued on the device. Their requests run after it, so they sample from the new
     // version and the device does not wait for them.
-    private async Task<bool> RunRollouts(StageRecipe stage, TrainingData data, StageOpening opening)
+    private async Task RunRollouts(StageRecipe stage, TrainingData data, StageOpening opening)
     {
         using var abandon = new CancellationTokenSource();
         // A silo that leaves takes its prompts with it. The trainer would wait in vain for their triplets in transit, and the other prompts
@@ -277,7 +279,7 @@ internal sealed class RunExecution(string runId, RunRequest request, Recipe reci
             {
                 // Following the wait also keeps the trainer's activation, and with it the stage, alive for days.
                 if (IsToEnd || person is not null && !await Follow(person.Before(step, _progress.Last.Metrics, () => IsToEnd)))
-                    return false;
+                    throw new OperationCanceledException();
                 if (person is not null)
                     _progress.BeginSteps();
                 playing ??= prompts.Play(step, version, abandon.Token);
@@ -293,7 +295,7 @@ internal sealed class RunExecution(string runId, RunRequest request, Recipe reci
                 playing = step < Last() && person is null ? prompts.Play(step + 1, version, abandon.Token) : null;
                 Progress(await Follow(Trainer.FinishStep(step)));
             }
-            return await RunSteps(); // the steps that learn from samples gathered before
+            await RunSteps(); // the steps that learn from samples gathered before
         }
         finally
         {

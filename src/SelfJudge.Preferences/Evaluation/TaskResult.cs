@@ -15,6 +15,9 @@ public sealed record TaskResult(int Learned, int HeldOut, string Measure, IReadO
 
     /// <summary>The most doubtful of them, in order.</summary>
     public IReadOnlyList<DoubtfulRow> Doubtful { get; init; } = [];
+
+    /// <summary>Says so if too few held-out examples had a score to compare the models; otherwise null.</summary>
+    public string? Warning { get; init; }
 }
 
 /// <summary>One model's greedy answers to the held-out examples.</summary>

@@ -18,7 +18,9 @@ public sealed record YardstickResult(string Measure, int Prompts, string Earlier
     /// <summary>The win rate by the judge that trained the model. It cannot reject a run.</summary>
     public const string OwnJudge = "own judge";
 
-    private const int FewestPrompts = 5, EnoughPrompts = 30;
+    internal const int FewestPrompts = 5;
+
+    private const int EnoughPrompts = 30;
 
     public YardstickVerdict Verdict => Change switch
     {

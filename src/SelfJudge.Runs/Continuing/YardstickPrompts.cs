@@ -10,7 +10,7 @@ using SelfJudge.Runs.Worlds;
 
 namespace SelfJudge.Runs.Continuing;
 
-/// <summary>Chooses the prompts of a line's yardstick. A task has its held-out examples instead.</summary>
+/// <summary>Chooses the prompts of a line's yardstick.</summary>
 internal static class YardstickPrompts
 {
     // One answer to each is a twentieth of the samples of a batch of 200.
@@ -29,6 +29,18 @@ internal static class YardstickPrompts
                 .Where(found => found.Recipe.Continues is null).Select(found => OfData(found.Folder, found.Recipe))
                 .FirstOrDefault();
         return OfData(run, recipe);
+    }
+
+    /// <summary>A task's held-out examples, with the stored answers that were drawn in the same way.</summary>
+    public static Yardstick OfTask(RunFolder run, Recipe recipe, TrainingData data)
+    {
+        var greedy = recipe.Answering with { Temperature = 0 };
+        var stored = Yardstick.Find(run) is { } found && found.Sampling == greedy ? found.Rows : [];
+        var byPrompt = stored.ToLookup(row => PromptHistory.KeyOf(row.Prompt));
+        var rows = from prompt in data.HeldOutPrompts
+                   let known = byPrompt[PromptHistory.KeyOf(prompt)].FirstOrDefault()
+                   select new YardstickRow(prompt, prompt[^1].Row, 0, known?.Before, known?.After);
+        return new(greedy, recipe.Continues is { Yardstick: false } ? [] : [.. rows]);
     }
 
     /// <summary>Begins a yardstick if the run has none, and drops the prompts that the line has learned.</summary>

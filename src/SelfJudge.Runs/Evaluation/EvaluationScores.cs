@@ -5,7 +5,6 @@ using SelfJudge.Preferences.Recipes;
 using SelfJudge.Preferences.Statistics;
 using SelfJudge.Preferences.Templates;
 using SelfJudge.Preferences.Tournaments;
-using SelfJudge.Runs.Folders;
 using SelfJudge.Runs.Logs;
 using SelfJudge.Runs.Worlds;
 using SelfJudge.World;
@@ -15,9 +14,10 @@ namespace SelfJudge.Runs.Evaluation;
 /// <summary>Chooses the prompts of a run's evaluation, and scores the answers and tournaments of each policy.</summary>
 internal sealed class EvaluationScores(Recipe recipe, TrainingData data)
 {
+    private const int Examples = 6;
+
     private readonly List<PolicyScores> _policies = [];
     private readonly List<(string Stage, int Samples, PolicyScores Scores, SelectionQuality? Quality)> _tournaments = [];
-    private readonly List<AnswerRow> _answers = [];
     private readonly Dictionary<PolicyScores, List<Completion>> _samples = [];
 
     /// <summary>Data with only prompts has no held-out set: answers to some training prompts are shown, and nothing is measured.</summary>
@@ -31,14 +31,22 @@ internal sealed class EvaluationScores(Recipe recipe, TrainingData data)
     /// <summary>The tournament that the report draws.</summary>
     public BracketResult? Bracket { get; private set; }
 
+    public List<AnswerRow> Answers { get; } = [];
+
     public int[] IdsOf(PolicyScores policy, int prompt) => _samples[policy][prompt].Ids;
+
+    public PolicyScores AddPolicy(string stage, IEnumerable<Completion> answers)
+    {
+        var scores = Score(stage, answers);
+        _policies.Add(scores);
+        Note(stage, 1, scores);
+        return scores;
+    }
 
     /// <summary>Scores the first sample of each prompt.</summary>
     public void AddAnswers(string stage, IReadOnlyList<PromptOutcome> outcomes)
     {
-        var first = Score(stage, outcomes.Select(o => o.Completions[0]));
-        _policies.Add(first);
-        Note(stage, 1, first);
+        var first = AddPolicy(stage, outcomes.Select(o => o.Completions[0]));
         if (outcomes[0].Completions.Count == 1)
             return;
         _tournaments.Add((stage, 1, first, null));
@@ -67,9 +75,7 @@ internal sealed class EvaluationScores(Recipe recipe, TrainingData data)
         Bracket = new(stage, Prompts[outcome.Index][^1].Content, [.. outcome.Completions.Select(c => c.Text)], outcome.Bracket);
 
     /// <param name="winRateOf">A policy's win rate against the baseline; null if there is no baseline.</param>
-    /// <param name="judge">Describes whoever gave the win rates, once all are given.</param>
-    public async Task<RunOutcome> Outcome(RunFolder folder, IReadOnlyList<StageSummary> stages,
-        Func<PolicyScores, Task<Estimate>>? winRateOf, Func<EvaluationJudgeResult?> judge)
+    public async Task<RunResult> AddTo(RunResult result, Func<PolicyScores, Task<Estimate>>? winRateOf)
     {
         var policies = new List<PolicyResult>();
         if (winRateOf is not null)
@@ -84,14 +90,14 @@ internal sealed class EvaluationScores(Recipe recipe, TrainingData data)
                 RankCorrelation = quality?.RankCorrelation,
                 TieRate = quality?.TieRate,
             });
-        return new RunOutcome(recipe, folder, stages)
+        var shown = _policies.Count == 0 ? 0 : Math.Min(Examples, Prompts.Count);
+        return result with
         {
-            Prompts = Prompts,
-            Scores = _policies,
-            Answers = _answers,
             Policies = policies,
             SelfRejection = points,
-            EvaluationJudge = judge(),
+            Examples = [.. Enumerable.Range(0, shown).Select(i => i * Prompts.Count / shown)
+                .Select(i => new ExampleResult(Prompts[i][^1].Content, [.. _policies.Select(s => s.Answer(i))]))],
+            IsHeldOut = recipe.Evaluation is not null || recipe.Task is not null || Prompts.Count == 0,
             Bracket = Bracket,
         };
     }
@@ -100,10 +106,12 @@ internal sealed class EvaluationScores(Recipe recipe, TrainingData data)
 
     private static IReadOnlyList<IReadOnlyList<Turn>> PromptsOf(Recipe recipe, TrainingData data)
     {
+        if (recipe.Task is not null)
+            return recipe.Continues is { Yardstick: false } ? [] : data.HeldOutPrompts;
         if (recipe.Batch is not null || !recipe.Stages.Any(s => s.IsEvaluated))
             return [];
         if (IsNotMeasured(recipe))
-            return [.. Enumerable.Range(0, data.PromptCount ?? int.MaxValue).Take(RunOutcome.Examples).Select(i => data.Prompt(i))];
+            return [.. Enumerable.Range(0, data.PromptCount ?? Examples).Take(Examples).Select(i => data.Prompt(i))];
         if (recipe.Evaluation is null)
             return [];
         return WorldGateway.HeldOutPrompts(recipe) ?? [.. data.HeldOutPrompts.Take(recipe.EvaluatedPrompts ?? int.MaxValue)];
@@ -113,12 +121,13 @@ internal sealed class EvaluationScores(Recipe recipe, TrainingData data)
     private PolicyScores Score(string name, IEnumerable<Completion> answers)
     {
         var all = answers.ToList();
-        var scores = WorldGateway.Score(recipe, name, all.ConvertAll(a => recipe.HasGraders() ? a.GradedText() : a.JudgedText()));
+        var isGraded = recipe.Task is null && recipe.HasGraders();
+        var scores = WorldGateway.Score(recipe, name, all.ConvertAll(a => isGraded ? a.GradedText() : a.JudgedText()));
         _samples[scores] = all;
         return scores;
     }
 
     private void Note(string stage, int samples, PolicyScores scores) =>
-        _answers.AddRange(Enumerable.Range(0, Prompts.Count)
+        Answers.AddRange(Enumerable.Range(0, Prompts.Count)
             .Select(i => new AnswerRow(stage, samples, i, Prompts[i][^1].Content, scores.Answer(i).Answer, scores.Answer(i).Gold)));
 }

@@ -2,63 +2,71 @@ using System.Runtime.InteropServices;
 using SelfJudge.Abstractions;
 using SelfJudge.Modeling.Checkpoints;
 using SelfJudge.Modeling.Files;
+using SelfJudge.Preferences.Data.Tasks;
 using SelfJudge.Preferences.Evaluation;
 using SelfJudge.Preferences.Judging;
 using SelfJudge.Preferences.Methods;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Preferences.Statistics;
-using SelfJudge.Preferences.Templates;
 using SelfJudge.Runs.Folders;
 using SelfJudge.Runs.Judging;
 using SelfJudge.Runs.Logs;
 using SelfJudge.Runs.Reporting;
 using SelfJudge.Runs.Stages;
 using SelfJudge.Runs.Teaching;
-using SelfJudge.World;
 
 namespace SelfJudge.Runs.Evaluation;
 
 /// <summary>Assembles a run's result and report from its stages, its logs and what its evaluation measured.</summary>
 internal sealed class RunOutcome(Recipe recipe, RunFolder folder, IReadOnlyList<StageSummary> stages)
 {
-    /// <summary>How many prompts are shown with their answers.</summary>
-    public const int Examples = 6;
-
     private const int TripletsOfStage = 3;
 
-    public required IReadOnlyList<IReadOnlyList<Turn>> Prompts { get; init; }
-    public required IReadOnlyList<PolicyScores> Scores { get; init; }
-    public required IReadOnlyList<AnswerRow> Answers { get; init; }
-    public required IReadOnlyList<PolicyResult> Policies { get; init; }
-    public required IReadOnlyList<SelfRejectionPoint> SelfRejection { get; init; }
-    public required EvaluationJudgeResult? EvaluationJudge { get; init; }
-    public required BracketResult? Bracket { get; init; }
+    private readonly List<MetricsRow> _metrics = [.. MetricsLog.Read(folder.Metrics)];
 
-    public TaskResult? OfTask { get; init; }
-
-    /// <summary>Null if the win rates are to decide.</summary>
-    public HandoverResult? Chosen { get; set; }
-
-    public YardstickResult? Yardstick { get; set; }
+    /// <summary>Adds what the yardstick shows, and the model that the run hands over.</summary>
+    public RunResult Choose(RunResult result, PairedScores? scores, ExampleData? task)
+    {
+        var line = Lineage.Find(folder);
+        if (task is not null)
+            result = result with { Task = new TaskSummary(recipe, task, scores!).Result() };
+        if (recipe.CanBeRejected && result.Task is not { HeldOut: 0 })
+            result = result with { Yardstick = scores?.InLine(line!) };
+        var samples = RunHistory.Find(folder)?.DriftOf(recipe);
+        var chosen = new Handover(recipe, result, _metrics, scores, line, samples).Decide();
+        if (result.Task is not null && recipe.Control is not null)
+            result = result with { Task = result.Task with { Conclusion = chosen!.Conclusion } };
+        return result with { Handover = chosen, IsRejected = recipe.CanBeRejected && chosen is not null };
+    }
 
     /// <summary>Writes the answers, the report, and last the result, which marks the run as completed.</summary>
-    public async Task Write(double seconds, SupervisedResult? supervised = null)
+    public async Task Write(RunResult result, IReadOnlyList<AnswerRow> answers)
     {
-        List<MetricsRow> metrics = [.. MetricsLog.Read(folder.Metrics)];
-        var result = await Result(seconds, metrics) with { Supervised = supervised };
-        var chosen = Chosen ?? (recipe.Control is null ? null : new Handover(recipe, result, metrics).Decide());
-        result = result with { Handover = chosen, IsRejected = recipe.CanBeRejected && chosen is not null };
+        var chosen = result.Handover;
         if (chosen is not null || recipe.CanBeRejected)
             HandedOverModel.Write(folder, recipe, chosen?.Model ?? recipe.Stages[^1].Name);
         if (result.IsRejected)
             result = result with { Stages = [result.Stages[0] with { Output = folder.InStages(recipe.Stages[0]) }] };
-        if (Answers.Count > 0)
-            AtomicFolder.WriteFile(folder.Answers, string.Concat(Answers.Select(a => a.ToJson() + "\n")));
+        if (answers.Count > 0)
+            AtomicFolder.WriteFile(folder.Answers, string.Concat(answers.Select(a => a.ToJson() + "\n")));
         await Conclude(folder, result);
     }
 
-    /// <summary>Writes a result to every file that tells of it.</summary>
-    public static async Task Conclude(RunFolder run, RunResult result)
+    /// <summary>Makes the model that a rejected run has trained its result after all.</summary>
+    /// <exception cref="RunFolderException">The run was not rejected, or that model is gone.</exception>
+    public static async Task Accept(RunFolder run)
+    {
+        if (!File.Exists(run.Result) || RunResult.Load(run.Result) is not { IsRejected: true } result)
+            throw new RunFolderException($"run {run.Name} was not rejected, so there is nothing to accept");
+        var recipe = run.LoadRecipe();
+        if (!Directory.Exists(run.InStages(recipe.Stages[^1])))
+            throw new RunFolderException($"the rejected weights of {run.Name} were pruned: make the run again");
+        HandedOverModel.Write(run, recipe, recipe.Stages[^1].Name);
+        await Conclude(run, result with { IsRejected = false, Handover = null });
+    }
+
+    // Writes a result to every file that tells of it.
+    private static async Task Conclude(RunFolder run, RunResult result)
     {
         if (Lineage.Find(run) is { Own: { } own } line)
             (line with { Own = own with { Yardstick = result.Yardstick, IsRejected = result.IsRejected } }).Write(run);
@@ -85,13 +93,13 @@ internal sealed class RunOutcome(Recipe recipe, RunFolder folder, IReadOnlyList<
         };
     }
 
-    private async Task<RunResult> Result(double seconds, List<MetricsRow> metrics)
+    /// <summary>What the stages and the logs tell.</summary>
+    public async Task<RunResult> OfTraining(double seconds)
     {
         var judges = stages.Where(s => s.Judge.Count > 0).Select(s => JudgeOf(s.Name, s.Judge)).ToList();
         var mainJudge = judges.Find(j => recipe.Stages.Any(s => s.Name == j.Stage && s.Spec.TeachesJudging));
         var triplets = stages.Aggregate(TripletCounts.None, (sum, s) => sum + s.Triplets);
         var checks = stages.Where(s => s.JudgeCheck is not null).Select(s => CheckOf(s.Name, JudgeCheck.Of(s.JudgeCheck!))).ToList();
-        var shown = Scores.Count == 0 ? 0 : Math.Min(Examples, Prompts.Count);
         return new RunResult
         {
             RunId = folder.Name,
@@ -105,24 +113,15 @@ internal sealed class RunOutcome(Recipe recipe, RunFolder folder, IReadOnlyList<
                     s.Tokens / Math.Max(1e-9, s.Seconds), s.TrainedParameters, s.Output, s.ModelStep))],
             Judges = judges,
             JudgeChecks = checks,
-            Distance = DistanceOf(metrics),
+            Distance = DistanceOf(_metrics),
             Drift = recipe.Continues is null ? null
                 : StoredWatch.OfLastStage(folder, recipe) is { Drift: not null } watch ? $"{watch.Warning}." : null,
-            Teaching = TeachingOf(metrics),
-            Health = RunHealth.Of(recipe, checks, metrics),
+            Teaching = TeachingOf(_metrics),
+            Health = RunHealth.Of(recipe, checks, _metrics),
             Interruptions = [.. InterruptionLog.Read(folder)],
             Hosts = [.. HostLog.Read(folder)],
-            Policies = Policies,
-            Task = OfTask,
-            Yardstick = Yardstick,
-            EvaluationJudge = EvaluationJudge,
-            SelfRejection = SelfRejection,
             Triplets = triplets,
-            Examples = [.. Enumerable.Range(0, shown).Select(i => i * Prompts.Count / shown)
-                .Select(i => new ExampleResult(Prompts[i][^1].Content, [.. Scores.Select(s => s.Answer(i))]))],
-            Bracket = Bracket,
             SampledTriplets = await SampledTriplets(),
-            IsHeldOut = recipe.Evaluation is not null || OfTask is not null || Prompts.Count == 0,
             Recipe = RecipeFile.Render(recipe),
             Environment = new EnvironmentResult(string.Join(", ", stages.Select(s => s.Device).Distinct()), stages.Max(s => s.Workers),
                 RuntimeInformation.FrameworkDescription, SelfJudgeCluster.Version),

@@ -20,8 +20,9 @@ public sealed record Headline(string? Outcome, string? Judge, bool IsJudgeDoubtf
         var own = OfTraining(result);
         var measured = result.Yardstick?.Describe();
         string?[] parts = result.IsRejected ? [result.Handover!.Conclusion, result.Drift ?? measured]
-            : [measured, own.Outcome];
-        return own with { Outcome = string.Join(' ', parts).Trim() is [_, ..] outcome ? outcome : null };
+            : [measured, own.Outcome, result.Task?.Warning is { } warning ? $"Warning: {warning}." : null];
+        var outcome = string.Join(' ', parts.Where(part => part is [_, ..]));
+        return own with { Outcome = outcome == "" ? null : outcome };
     }
 
     private static Headline OfTraining(RunResult result)

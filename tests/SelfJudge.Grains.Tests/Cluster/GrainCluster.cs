@@ -37,7 +37,8 @@ internal sealed class GrainCluster : IAsyncDisposable
     /// <summary>A silo for each host; null makes one without.</summary>
     public static async Task<GrainCluster> Start(IReadOnlyList<FakeModelHost?> hosts, PromptGrainOptions? prompts = null,
         TrainerGrainOptions? trainer = null, RunGrainOptions? runs = null,
-        SiloWatch? watch = null, TimeProvider? time = null, LongCallOptions? patience = null, JudgeKind? judge = null)
+        SiloWatch? watch = null, TimeProvider? time = null, LongCallOptions? patience = null, JudgeKind? judge = null,
+        Action<ISiloBuilder>? configure = null)
     {
         var (calls, streamed) = (new GrainCalls(), new Recorder<TripletBatch>());
         var builder = new InProcessTestClusterBuilder((short)hosts.Count);
@@ -58,6 +59,7 @@ internal sealed class GrainCluster : IAsyncDisposable
             silo.AddSelfJudgeGrains(host?.Name);
             if (judge is not null)
                 silo.AddJudge(judge);
+            configure?.Invoke(silo);
             silo.AddMemoryGrainStorageAsDefault();
             silo.Services.AddSingleton(streamed);
             silo.AddIncomingGrainCallFilter(calls);

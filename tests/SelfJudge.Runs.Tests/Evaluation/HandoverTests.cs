@@ -10,7 +10,7 @@ using SelfJudge.Tests.Shared;
 
 namespace SelfJudge.Runs.Tests.Evaluation;
 
-public sealed class HandoverTests
+public sealed partial class HandoverTests
 {
     private static readonly Recipe Recipe = (TestRuns.SelfJudge() with
     {
@@ -32,7 +32,7 @@ public sealed class HandoverTests
     public void The_win_rates_choose_and_the_sentence_says_whose_they_are(bool independent, double last, double start, string model,
         string said)
     {
-        var decided = new Handover(Recipe, Result(independent, last, start), Rows(0)).Decide();
+        var decided = new Handover(Recipe, Result(independent, last, start), Rows(0)).Decide()!;
         Assert.Equal(model, decided.Model);
         Assert.Contains(said, decided.Conclusion, StringComparison.Ordinal);
     }
@@ -40,7 +40,7 @@ public sealed class HandoverTests
     [Fact]
     public void A_model_that_drifted_is_not_handed_over_however_well_it_is_judged()
     {
-        var decided = new Handover(Recipe, Result(true, 0.9, 0.3), Rows(0.1)).Decide();
+        var decided = new Handover(Recipe, Result(true, 0.9, 0.3), Rows(0.1)).Decide()!;
         Assert.Equal("The result is the DPO model; the samples of Self-Judge drifted at step 4 (the share of echoes went from 0.02 to "
             + "0.17).", decided.Conclusion);
         Assert.Contains("learning_rate", decided.Remedy!, StringComparison.Ordinal);
