@@ -9,7 +9,7 @@ internal sealed class FilledSheet(RunFolder run)
     public IEnumerable<(BatchPrompt Prompt, PromptResult Result)> Results()
     {
         var job = Answerer.HashOf(File.ReadAllText(run.Recipe));
-        var rows = TaskLogs.ReadFilled(run).ToList();
+        var rows = TaskLogs.ReadRows(run.Filled).ToList();
         if (rows.Count == 0)
             yield break;
         var card = TaskLogs.CardOf(run, run.LoadRecipe())

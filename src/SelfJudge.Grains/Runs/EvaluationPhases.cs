@@ -5,7 +5,7 @@ namespace SelfJudge.Grains.Runs;
 /// <summary>Runs the work at a run's end, so that it shows its progress and can be cancelled.</summary>
 internal sealed class EvaluationPhases(PhaseMeter meter, CancellationToken cancellation)
 {
-    public void Begin(string name, int count) => meter.Begin(name, count);
+    public void Begin(string name, int count, int done = 0) => meter.Begin(name, count, done);
 
     /// <summary>Runs a whole phase at once, with one task for each place from 0.</summary>
     public Task<T[]> Run<T>(string name, int count, Func<int, CancellationToken, Task<T>> work)

@@ -6,7 +6,7 @@ using SelfJudge.Runs.Logs;
 
 namespace SelfJudge.Grains.Runs;
 
-/// <summary>Fills the blank cells of the sheet from which a run has learned.</summary>
+/// <summary>Fills the blank cells of the sheet from which a run has learned, and saves each chunk of rows.</summary>
 internal sealed class SheetFill(Recipe recipe, RunFolder folder, ExampleData data, ModelAnswers answers,
     EvaluationPhases phases)
 {
@@ -14,15 +14,21 @@ internal sealed class SheetFill(Recipe recipe, RunFolder folder, ExampleData dat
     {
         var rows = data.Rows.ConvertAll(row => new FilledRow(row));
         var blank = Enumerable.Range(0, rows.Count).Where(i => rows[i].Row is { Given: null, Error: null }).ToList();
+        using var journal = await Task.Run(() => TaskLogs.OpenFilled(folder, rows));
+        var saved = JsonLines.CountWhole(folder.Filled);
+        var done = blank.Count(index => index < saved);
         var loaded = await answers.Load(model);
-        phases.Begin("blank cells", blank.Count);
-        foreach (var some in Enumerable.Range(0, blank.Count).Chunk(ModelAnswers.RowsAtOnce))
+        phases.Begin("blank cells", blank.Count, done);
+        foreach (var some in Enumerable.Range(done, blank.Count - done).Chunk(ModelAnswers.RowsAtOnce))
         {
             var filled = await phases.RunPart(some, (n, stop) => Answer(blank[n], loaded[n % loaded.Count], stop));
             foreach (var (n, row) in some.Zip(filled))
                 rows[blank[n]] = row;
+            var end = blank[some[^1]] + 1;
+            await Task.Run(() => journal.Write(rows[saved..end]));
+            saved = end;
         }
-        await Task.Run(() => TaskLogs.Write(folder, rows));
+        await Task.Run(() => journal.Write(rows[saved..]));
     }
 
     private async Task<FilledRow> Answer(int index, LoadedModel model, CancellationToken cancellation)
@@ -30,6 +36,7 @@ internal sealed class SheetFill(Recipe recipe, RunFolder folder, ExampleData dat
         var row = data.Rows[index];
         var greedy = recipe.Answering with { Temperature = 0 };
         var answer = await answers.Sample(model, row.Prompt, 0, greedy, cancellation);
-        return new(row, PlayedSample.Of(answer, null));
+        // A model that a resumed run or another host loads has lost its count of updates.
+        return new(row, PlayedSample.Of(answer, null) with { PolicyVersion = 0 });
     }
 }

@@ -28,7 +28,7 @@ internal sealed class TaskSummary(Recipe recipe, ExampleData data, PairedScores 
     /// <summary>Adds the run's answers to its sheet or batch.</summary>
     public static TaskResult WithAnswers(TaskResult task, TaskCard card, RunFolder run, Recipe recipe)
     {
-        var filled = TaskLogs.ReadFilled(run).Select(row => row.Answer?.AnswerTo(row.Row.Prompt[^1].Content))
+        var filled = TaskLogs.ReadRows(run.Filled).Select(row => row.Answer?.AnswerTo(row.Row.Prompt[^1].Content))
             .OfType<TaskAnswer>().ToList();
         var answers = recipe.Batch is null ? filled : TournamentLog.Read(run)
             .Select(row => row.Samples[row.Bracket!.Champion].AnswerTo(row.Prompt[^1].Content));

@@ -51,7 +51,10 @@ public sealed record RunFolder(string Path)
     /// <summary>The examples of its task, with those of earlier runs.</summary>
     internal string Examples => In("examples.jsonl");
 
-    /// <summary>The rows of its sheet, with the final model's answers to the blank ones.</summary>
+    /// <summary>The rows of its sheet, once it has begun to fill them. Runs of version 0.5.0 lack it.</summary>
+    internal string Sheet => In("sheet.jsonl");
+
+    /// <summary>Those rows that are done, with the final model's answers to the blank ones.</summary>
     internal string Filled => In("filled.jsonl");
 
     /// <summary>A learning batch's prompts.</summary>

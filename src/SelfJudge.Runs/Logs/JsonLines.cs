@@ -32,9 +32,9 @@ internal static class JsonLines
     /// It is left out if it cannot be parsed.
     /// </summary>
     /// <exception cref="InvalidDataException">A whole line cannot be read; the message names file and line.</exception>
-    public static IEnumerable<T> ReadLog<T>(string path, Func<ReadOnlyMemory<byte>, T> parse)
+    public static IEnumerable<T> ReadLog<T>(string path, Func<ReadOnlyMemory<byte>, T> parse, int from = 0)
     {
-        foreach (var (number, line, isWhole) in Lines(path))
+        foreach (var (number, line, isWhole) in Lines(path).Skip(from))
             if (isWhole)
                 yield return Parse(path, number, line, parse);
             else if (TryParse(line, parse, out var last))
@@ -43,8 +43,10 @@ internal static class JsonLines
 
     /// <summary>Reads a file that was written in one piece.</summary>
     /// <exception cref="InvalidDataException">A line cannot be read; the message names file and line.</exception>
-    public static IEnumerable<T> Read<T>(string path, JsonSerializerOptions options) =>
-        Lines(path).Select(l => Parse(path, l.Number, l.Line, line => Deserialize<T>(line, options)));
+    public static IEnumerable<T> Read<T>(string path, JsonSerializerOptions options, int from = 0) =>
+        Lines(path).Skip(from).Select(l => Parse(path, l.Number, l.Line, line => Deserialize<T>(line, options)));
+
+    public static int CountWhole(string path) => Lines(path).Count(line => line.IsWhole);
 
     /// <summary>Replaces a file. The rows may come from that file, and need not fit into memory.</summary>
     public static void Write<T>(string path, IEnumerable<T> rows, JsonSerializerOptions? options) =>

@@ -9,11 +9,17 @@ internal sealed class PhaseMeter(TimeProvider time)
 
     private RunPhase? _phase;
     private long _began;
+    private int _doneBefore;
 
     /// <summary>Null if all work that was begun is done.</summary>
     public RunPhase? Current => _phase?.Done < _phase?.Count ? _phase : null;
 
-    public void Begin(string name, int count) => (_phase, _began) = (new RunPhase(name, 0, count, null), time.GetTimestamp());
+    public void Begin(string name, int count, int done = 0)
+    {
+        _phase = new RunPhase(name, done, count, null);
+        _began = time.GetTimestamp();
+        _doneBefore = done;
+    }
 
     /// <summary>Counts work when it is done.</summary>
     public async Task<T> Count<T>(Task<T> work, int items = 1)
@@ -26,7 +32,7 @@ internal sealed class PhaseMeter(TimeProvider time)
     public void Reach(int done) => _phase = _phase! with
     {
         Done = done,
-        SecondsLeft = TimeLeft.Seconds(time.GetElapsedTime(_began), done, _phase.Count - done),
+        SecondsLeft = TimeLeft.Seconds(time.GetElapsedTime(_began), done - _doneBefore, _phase.Count - done),
     };
 
     /// <summary>Runs a whole phase in consecutive batches.</summary>

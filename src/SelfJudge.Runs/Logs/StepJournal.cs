@@ -17,7 +17,7 @@ internal sealed class StepJournal<TRow> : IDisposable
             JsonLines.Write(path,
                 JsonLines.ReadLog(path, line => JsonLines.Deserialize<TRow>(line, json)).Where(isKept), json);
         if (isWritten)
-            _writer = new StreamWriter(path, append: true);
+            _writer = new StreamWriter(path, append: true) { NewLine = "\n" };
     }
 
     /// <summary>Logs rows, which are on disk when the call returns.</summary>

@@ -32,9 +32,23 @@ internal static class TaskLogs
     public static TaskCard? CardOf(RunFolder run, Recipe recipe) =>
         recipe.Task is not null && ReadExamples(run) is [_, ..] examples ? ExampleData.CardOf(recipe, examples) : null;
 
-    public static IEnumerable<FilledRow> ReadFilled(RunFolder run) => JsonLines.Read<FilledRow>(run.Filled, Json);
+    /// <summary>Reads <see cref="RunFolder.Sheet"/> or <see cref="RunFolder.Filled"/>.</summary>
+    public static IEnumerable<FilledRow> ReadRows(string path, int from = 0) =>
+        JsonLines.Read<FilledRow>(path, Json, from);
 
     public static void Write(RunFolder run, IEnumerable<TaskExample> rows) => JsonLines.Write(run.Examples, rows, Json);
 
-    public static void Write(RunFolder run, IEnumerable<FilledRow> rows) => JsonLines.Write(run.Filled, rows, Json);
+    /// <summary>Begins to fill a sheet. Rows that are done stay, unless they are those of another sheet.</summary>
+    public static StepJournal<FilledRow> OpenFilled(RunFolder run, List<FilledRow> sheet)
+    {
+        var lines = sheet.Select(row => JsonSerializer.Serialize(row, Json));
+        if (!File.Exists(run.Sheet) || !File.ReadLines(run.Sheet).SequenceEqual(lines))
+        {
+            File.Delete(run.Filled);
+            JsonLines.Write(run.Sheet, sheet, Json);
+        }
+        // A row is known by its place, so all after a deleted line is filled again.
+        var places = new Queue<string>(sheet.Select(row => row.Row.Place));
+        return new(run.Filled, Json, row => places.TryDequeue(out var next) && next == row.Row.Place, isWritten: true);
+    }
 }

@@ -64,8 +64,8 @@ internal static class TournamentLog
         new(folder.Tournaments, BracketLog.Json, row => row.RunStep <= lastRunStep, isWritten);
 
     /// <exception cref="InvalidDataException">A line is damaged; the message names file and line.</exception>
-    public static IEnumerable<TournamentRow> Read(RunFolder folder) =>
-        JsonLines.ReadLog(folder.Tournaments, line => JsonLines.Deserialize<TournamentRow>(line, BracketLog.Json));
+    public static IEnumerable<TournamentRow> Read(RunFolder folder, int from = 0) => JsonLines.ReadLog(
+        folder.Tournaments, line => JsonLines.Deserialize<TournamentRow>(line, BracketLog.Json), from);
 
     public static TournamentRow? Find(RunFolder folder, long runStep, int place) => JsonLines.Search<TournamentRow>(
         folder.Tournaments, BracketLog.Json, row => (row.RunStep, row.PromptIndex).CompareTo((runStep, place)));
