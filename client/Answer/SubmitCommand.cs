@@ -159,10 +159,10 @@ internal sealed class SubmitCommand
         });
         var run = await client.StartBatch(parse.GetValue(_model) ?? NamedModel.NewestRun(), options, cancellation);
         var folder = run.Folder;
-        var batch = new LearningBatch(folder, run.Recipe);
+        var results = new RunResults(folder, run.Recipe);
         var code = await RunExecutor.Attend(run, detach, pages: null, cancellation);
         if (file is not null && code == RunExecutor.Succeeded)
-            return await new LearnedResults(batch).Fetch(file, form, SeparatorOption.Of(parse), false, cancellation);
+            return await results.Fetch(new(file, form, SeparatorOption.Of(parse), cancellation), false, cancellation);
         file ??= $"{folder.Name}-answers.csv";
         Notes.Say($"its answers: {PastedCommand.Of("results", folder.Name, "--wait", "--out", file)}");
         return code;

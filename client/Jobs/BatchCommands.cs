@@ -4,7 +4,6 @@ using SelfJudge.Answering.Answers;
 using SelfJudge.Answering.Models;
 using SelfJudge.Client.SharedOptions;
 using SelfJudge.Client.Train;
-using SelfJudge.CommandLine;
 using SelfJudge.Hosting;
 using SelfJudge.Hosting.Sessions;
 using SelfJudge.Runs.Folders;
@@ -20,9 +19,6 @@ internal sealed class BatchCommands(ClusterAddress cluster, string id, bool take
     private static readonly TimeSpan LookPeriod = TimeSpan.FromMilliseconds(250), LinePeriod = TimeSpan.FromSeconds(5);
 
     private bool _hasWarned;
-
-    /// <inheritdoc cref="SeparatorOption.Of"/>
-    public bool? KeepsSeparator { get; init; }
 
     /// <summary>Whether a word names a batch, and not a run.</summary>
     public static bool IsMeant(string word) => JobIds.IsBatch(word) || JobIds.BatchPrefix(word) is not null
@@ -80,7 +76,8 @@ internal sealed class BatchCommands(ClusterAddress cluster, string id, bool take
 
     /// <summary>Writes the results that are done. A file that has the first of them gets the rest.</summary>
     /// <param name="path">Null prints them.</param>
-    public Task<int> Fetch(string? path, bool isShort, bool waits, CancellationToken cancellation) => With(async (grains, batch) =>
+    public Task<int> Fetch(string? path, bool isShort, bool? keepsSeparator, bool waits,
+        CancellationToken cancellation) => With(async (grains, batch) =>
     {
         if (isShort && batch.Endpoint is not null)
             throw new UserError($"--short: batch {id} holds requests of OpenAI's protocol, whose results have only one form");
@@ -88,26 +85,13 @@ internal sealed class BatchCommands(ClusterAddress cluster, string id, bool take
             ResultLines.CheckName(path);
         var form = batch.Endpoint is null ? AnswerFile.FormOf(path, isShort) : AnswerForm.Full;
         batch = waits ? await Follow(grains, batch, Console.Error, cancellation) : batch;
-        var prompts = batch.Endpoint is null ? grains.PromptsOf(batch) : AsyncEnumerable.Empty<BatchPrompt>();
-        var file = await AnswerFile.Of(path, form, prompts, KeepsSeparator);
-        await Write(grains.LinesOf(batch, file), id, path, file, cancellation);
-        file.Finish();
-        var rest = batch.State switch
-        {
-            _ when batch.Done == batch.Total => "",
-            RunState.Running => "; the batch is running, and the same command fetches later ones",
-            RunState.Failed => "",
-            _ => $"; the batch is cancelled, so no more will come without: {Pasted(cluster, "resume", id)}",
-        };
-        await (path is null ? Console.Error : Console.Out)
-            .WriteLineAsync($"{batch.Done} of {batch.Total} results are {(path is null ? "done" : $"in {path}")}{rest}");
+        var code = await new ResultOutput(path, form, keepsSeparator, cancellation)
+            .Write(new StoredResults(grains, batch), id, batch.State, Pasted(cluster, "resume", id));
         if (!batch.IsActive && batch.Summary is not null)
             Notes.Say(batch.Summary);
-        foreach (var line in file.Summary())
-            Notes.Say(line);
         Warn(batch);
         CheckHasNotFailed(batch);
-        return batch.Done < batch.Total ? RunExecutor.Cancelled : RunExecutor.Succeeded;
+        return code;
     });
 
     private static string Describe(BatchStatus batch) =>
@@ -131,24 +115,6 @@ internal sealed class BatchCommands(ClusterAddress cluster, string id, bool take
             await Task.Delay(LookPeriod, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (cancellation.IsCancellationRequested)
                 return batch;
-        }
-    }
-
-    /// <summary>Adds a batch's lines to a file. What the file has already must be this batch's.</summary>
-    public static async Task Write(IAsyncEnumerable<string> all, string id, string? path, AnswerFile file,
-        CancellationToken cancellation)
-    {
-        await using var own = all.GetAsyncEnumerator(cancellation);
-        var hasMore = await own.MoveNextAsync();
-        foreach (var (place, line) in file.Lines(() => hasMore ? own.Current : null).Index())
-            hasMore = hasMore && file.Comparable(own.Current) == file.Comparable(line) ? await own.MoveNextAsync()
-                : throw new UserError($"{file.Place}:{place + 1}: no result of batch {id}, or an edited one; "
-                    + "name another file with --out");
-        await using var lines = path is null ? null : file.Append();
-        for (; hasMore; hasMore = await own.MoveNextAsync())
-        {
-            cancellation.ThrowIfCancellationRequested();
-            await (lines ?? Terminal.Data).WriteAsync(own.Current + "\n");
         }
     }
 

@@ -64,17 +64,15 @@ internal static class JobsCommands
             var named = parse.GetValue(batch)!;
             var path = OutputFile.CheckUnlessPrinted(parse.GetValue(output)!);
             var separator = SeparatorOption.Of(parse);
-            if (FilledResults.Find(named) is { } run)
-                return await FilledResults.Fetch(run, path, AnswerFile.FormOf(path, parse.GetValue(isShort)), separator,
+            if (await RunResults.Find(named, () => cluster.OrLocalIfUp(parse)) is { } run)
+                return await run.Fetch(
+                    new(path, AnswerFile.FormOf(path, parse.GetValue(isShort)), separator, cancellation),
                     parse.GetValue(wait), cancellation);
-            if (await LearnedResults.Find(named, () => cluster.OrLocalIfUp(parse)) is { } learning)
-                return await new LearnedResults(learning).Fetch(path, AnswerFile.FormOf(path, parse.GetValue(isShort)),
-                    separator, parse.GetValue(wait), cancellation);
             if (!BatchCommands.IsMeant(named) && cluster.OrLocalIfUp(parse) is null)
                 throw new UserError($"no run with results is called '{named}' here; 'runs' lists your runs. "
                     + "For a batch, start its cluster with 'selfjudge cluster up --detach', or name it with --cluster");
-            return await new BatchCommands(cluster.OrLocal(parse), named, takesNewest: true) { KeepsSeparator = separator }
-                .Fetch(path, parse.GetValue(isShort), parse.GetValue(wait), cancellation);
+            return await new BatchCommands(cluster.OrLocal(parse), named, takesNewest: true)
+                .Fetch(path, parse.GetValue(isShort), separator, parse.GetValue(wait), cancellation);
         });
         return command;
     }

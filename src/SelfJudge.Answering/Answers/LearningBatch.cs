@@ -23,7 +23,7 @@ internal sealed record LearningChoices(int? Samples, double? Kl, SamplingOverrid
     double? LearningRate = null, bool Yardstick = true, string? ServeAs = null);
 
 /// <summary>A run that answers a batch of prompts and learns from their tournaments, seen as a batch.</summary>
-internal sealed class LearningBatch(RunFolder folder, Recipe recipe)
+internal sealed class LearningBatch(RunFolder folder, Recipe recipe) : IResultSource
 {
     public RunFolder Folder => folder;
 
@@ -32,6 +32,18 @@ internal sealed class LearningBatch(RunFolder folder, Recipe recipe)
     /// <summary>The prompts that are answered for good. A step without a checkpoint may still be repeated.</summary>
     public int Answered => File.Exists(folder.Result) ? recipe.Batch!.Prompts : (int)Math.Min(recipe.Batch!.Prompts,
         (Directory.Exists(folder.Checkpoints) ? new CheckpointStore(folder.Checkpoints, 0).NewestStep ?? 0 : 0) * OfStep);
+
+    public int Done => Answered is var answered && answered < Asked.Count ? Asked[answered] : Total;
+
+    public int Total => JsonLines.CountWhole(folder.BatchPrompts);
+
+    // The indexes of the rows that get an answer.
+    private List<int> Asked => field ??=
+        BatchData.AskedRows(folder).Select(row => row - 1).ToList() is var rows && rows.Count == recipe.Batch!.Prompts
+            ? rows : throw new InvalidDataException($"{folder.BatchPrompts} lacks some of its prompts: put it back");
+
+    private string VersionColumn => field ??= ResultColumns.Free(ResultColumns.Version,
+        [.. Places().SelectMany(row => InputTable.RowOf(row.Prompt).EnumerateObject().Select(c => c.Name)).Distinct()]);
 
     private TaskCard? Card =>
         recipe.Task is null ? null : field ??= ((ExampleData)DataCatalog.Load(recipe, folder)).Card;
@@ -120,57 +132,47 @@ internal sealed class LearningBatch(RunFolder folder, Recipe recipe)
         RunOrigin.Write(folder, recipe);
     }
 
-    public IEnumerable<BatchPrompt> Prompts() => JsonLines.Read<BatchPrompt>(folder.BatchPrompts, PromptResult.Json);
-
     /// <summary>Each row of the file, with the step that answers it and its place there.</summary>
-    public IEnumerable<(int Index, BatchPrompt Prompt, int Step, int Place)> Places()
+    public IEnumerable<(int Index, BatchPrompt Prompt, int Step, int Place)> Places(int from = 0)
     {
-        var asked = 0;
-        foreach (var (index, prompt) in Prompts().Index())
+        var asked = from == 0 ? 0 : Asked.Count(row => row < from);
+        foreach (var (i, prompt) in JsonLines.Read<BatchPrompt>(folder.BatchPrompts, PromptResult.Json, from).Index())
         {
-            yield return (index, prompt, 1 + asked / OfStep, asked % OfStep);
+            yield return (from + i, prompt, 1 + asked / OfStep, asked % OfStep);
             asked += prompt.IsAsked ? 1 : 0;
         }
     }
 
     /// <summary>The rows that are done, in the order of the file.</summary>
     /// <exception cref="InvalidDataException">An answer has been lost.</exception>
-    public IEnumerable<(BatchPrompt Prompt, PromptResult Result)> Results()
+    public IEnumerable<(BatchPrompt Prompt, PromptResult Result)> Results(int from = 0)
     {
         var job = $"{XxHash64.HashToUInt64(File.ReadAllBytes(folder.Recipe)):x16}";
-        var left = Answered;
-        using var played = TournamentLog.Read(folder).GetEnumerator();
-        foreach (var (index, prompt, step, place) in Places())
+        using var played = TournamentLog.Read(folder, Asked.Count(row => row < from)).GetEnumerator();
+        foreach (var (index, prompt, step, place) in Places(from).Take(Done - from))
             if (!prompt.IsAsked)
                 yield return (prompt, PromptResult.Unanswered(job, index, prompt));
-            else if (left-- == 0)
-                yield break;
             else if (played.MoveNext() && (played.Current.Step, played.Current.PromptIndex) == (step, place))
                 yield return (prompt, ResultOf(job, index, prompt, played.Current).Reviewed(Card));
             else
                 throw new InvalidDataException($"{folder.Tournaments} lacks the answer of row {index}: put it back");
-        if (left > 0)
-            throw new InvalidDataException($"{folder.BatchPrompts} lacks {left} of its prompts: put it back");
     }
 
-    /// <summary>The rows that are done, as lines of a file in some form.</summary>
-    public async Task<(AnswerFile File, IAsyncEnumerable<string> Lines)> LinesOf(string? path, AnswerForm form,
-        bool? keepsSeparator = null)
-    {
-        var columns = Prompts().SelectMany(prompt => InputTable.RowOf(prompt).EnumerateObject().Select(c => c.Name));
-        var column = ResultColumns.Free(ResultColumns.Version, [.. columns.Distinct()]);
-        var done = Results().Select(row => (Prompt: Versioned(row.Prompt, row.Result.PolicyVersion), row.Result));
-        var count = Results().Count();
-        var all = done.Take(count).Select(row => row.Prompt).Concat(Prompts().Skip(count).Select(p => Versioned(p, 0)));
-        var file = await AnswerFile.Of(path, form, all.ToAsyncEnumerable(), keepsSeparator);
-        return (file, done.Take(count).Select(row => file.LineOf(row.Prompt, row.Result)).ToAsyncEnumerable());
+    public IAsyncEnumerable<(BatchPrompt Prompt, PromptResult Result)> Read(int from = 0) =>
+        Results(from).Select(row => (Versioned(row.Prompt, row.Result.PolicyVersion), row.Result)).ToAsyncEnumerable();
 
-        BatchPrompt Versioned(BatchPrompt prompt, long? version)
-        {
-            var cells = JsonObject.Create(InputTable.RowOf(prompt))!;
-            cells[column] = version;
-            return prompt with { Columns = JsonSerializer.SerializeToElement(cells) };
-        }
+    public IAsyncEnumerable<BatchPrompt> Prompts()
+    {
+        var done = Done;
+        var waiting = Places(done).Select(row => Versioned(row.Prompt, 0));
+        return Read().Take(done).Select(row => row.Prompt).Concat(waiting.ToAsyncEnumerable());
+    }
+
+    private BatchPrompt Versioned(BatchPrompt prompt, long? version)
+    {
+        var cells = JsonObject.Create(InputTable.RowOf(prompt))!;
+        cells[VersionColumn] = version;
+        return prompt with { Columns = JsonSerializer.SerializeToElement(cells) };
     }
 
     private static StageRecipe StageOf(Recipe next, LearningChoices choices, string earlier)

@@ -57,21 +57,20 @@ internal sealed record BatchPrompt(IReadOnlyList<PromptTurn> Turns, JsonElement?
 
     public static IEnumerable<BatchPrompt> OfRows(IEnumerable<PromptRow> rows)
     {
-        string? workbook = null;
+        PromptRow? first = null;
         foreach (var (index, row) in rows.Index())
-        {
-            workbook ??= row.Shape?.Workbook?.Path ?? "";
-            yield return Of(row.Prompt) with
-            {
-                Id = row.Id,
-                Columns = row.Columns,
-                Error = row.Error,
-                Given = row.Given,
-                Shape = index == 0 ? row.Shape : null,
-                SheetRow = row.Shape?.Workbook?.Path == workbook ? (int)row.Number : 0,
-            };
-        }
+            yield return OfRow(row, index, first ??= row);
     }
+
+    public static BatchPrompt OfRow(PromptRow row, int index, PromptRow first) => Of(row.Prompt) with
+    {
+        Id = row.Id,
+        Columns = row.Columns,
+        Error = row.Error,
+        Given = row.Given,
+        Shape = index == 0 ? row.Shape : null,
+        SheetRow = row.Shape?.Workbook is { } own && own.Path == first.Shape?.Workbook?.Path ? (int)row.Number : 0,
+    };
 
     public static BatchPrompt FromJson(string line) => JsonSerializer.Deserialize<BatchPrompt>(line, PromptResult.Json)!;
 

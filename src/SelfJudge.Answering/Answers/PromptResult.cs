@@ -134,12 +134,7 @@ internal sealed record CompletionResult(string Text, ulong Seed, FinishReason Fi
         Response = s.Response,
     };
 
-    public static CompletionResult Of(Completion c) =>
-        new(c.Text, c.Seed, c.Finish, c.Ids.Length, c.LogProbs.Sum(p => (double)p))
-        {
-            Thoughts = c.Parts?.Thoughts,
-            Response = c.Parts?.Answer,
-        };
+    public static CompletionResult Of(Completion c) => Of(PlayedSample.Of(c, null));
 }
 
 /// <summary>A match between two completions, by index.</summary>

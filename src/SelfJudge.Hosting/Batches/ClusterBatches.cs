@@ -36,14 +36,6 @@ internal static class ClusterBatches
     public static async Task<BatchPlan> PlanOf(this IGrainFactory grains, BatchStatus batch) =>
         BatchPlan.FromJson(await grains.GetGrain<IBatchGrain>(batch.Id).GetPlan());
 
-    public static IAsyncEnumerable<BatchPrompt> PromptsOf(this IGrainFactory grains, BatchStatus batch) =>
-        grains.ReadLines(batch.Input.Id).Select(BatchPrompt.FromJson);
-
-    /// <summary>The results as lines of a file.</summary>
-    public static IAsyncEnumerable<string> LinesOf(this IGrainFactory grains, BatchStatus batch, AnswerFile file) =>
-        file.Form == AnswerForm.Full ? grains.ResultsOf(batch).Select(result => result.Lines[0]) : grains.ResultsOf(batch)
-            .Zip(grains.PromptsOf(batch), (result, prompt) => file.LineOf(prompt, PromptResult.FromJson(result.Lines[0])));
-
     /// <summary>Newest first.</summary>
     public static async Task<BatchStatus[]> AllBatches(this IGrainFactory grains) =>
         await StatusesOf(grains, (await grains.GetGrain<IBatchListGrain>(0).All()).Where(JobIds.IsBatch));

@@ -58,33 +58,23 @@ public sealed class RunHandle
         return _following.WaitAsync(cancellation);
     }
 
-    /// <summary>
-    /// A batch's answers in the order of its file, each as soon as it is saved. A run with <see
-    /// cref="AlignOptions.Fill"/> gives its sheet's rows at its end.
-    /// </summary>
+    /// <summary>The rows of a batch or a filled sheet in their order, each as soon as it is saved.</summary>
     /// <exception cref="UserError">The run failed, or answers no batch.</exception>
     /// <exception cref="OperationCanceledException">The run or the reading was cancelled.</exception>
     public async IAsyncEnumerable<BatchAnswer> ReadAnswersAsync(
         [EnumeratorCancellation] CancellationToken cancellation = default)
     {
-        var batch = LearningBatch.Of(_folder);
-        if (batch is null && Recipe.Task?.Fill is null)
-            throw new UserError($"run {_folder.Name} is no batch, and fills no sheet");
+        var source = IResultSource.Of(_folder, Recipe)
+            ?? throw new UserError($"run {_folder.Name} is no batch, and fills no sheet");
         var next = 0;
-        var saved = 0;
-        for (var isOver = batch is null; !isOver;)
+        for (var isOver = false; !isOver;)
         {
             await Task.Delay(LookPeriod, WallClock.Time, cancellation).ConfigureAwait(false);
             isOver = _following.IsCompleted;
-            if (batch!.Answered == saved)
-                continue;
-            saved = batch.Answered;
-            foreach (var (_, row) in batch.Results().Skip(next))
+            await foreach (var (_, row) in source.Read(next).ConfigureAwait(false))
                 yield return new BatchAnswer(next++, row.Prompt[^1].Content, row.Response ?? row.Answer, row.Error);
         }
         await WaitAsync(cancellation).ConfigureAwait(false);
-        foreach (var (_, row) in new FilledSheet(_folder).Results())
-            yield return new BatchAnswer(row.Index, row.Prompt[^1].Content, row.Response ?? row.Answer, row.Error);
     }
 
     /// <summary>Ends the following. Whoever waits for the run hears of a failure.</summary>

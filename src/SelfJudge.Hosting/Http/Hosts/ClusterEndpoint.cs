@@ -2,7 +2,6 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using SelfJudge.Abstractions;
 using SelfJudge.Answering;
-using SelfJudge.Answering.Answers;
 using SelfJudge.Hosting.Access;
 
 namespace SelfJudge.Hosting;
@@ -22,9 +21,7 @@ internal static class ClusterEndpoint
         looking.MapGet("/batches/{batch}/results", async (string batch, string? form, HttpResponse response, RunCatalog catalog) =>
         {
             var found = await catalog.FindBatch(batch);
-            var asked = LineResponses.FormOf(form, isOfPrompts: found.Endpoint is null);
-            var file = await AnswerFile.Of(null, asked, catalog.Grains!.PromptsOf(found));
-            await response.WriteAnswers(file, catalog.Grains!.LinesOf(found, file));
+            await response.WriteResults(new StoredResults(catalog.Grains!, found), form, found.Endpoint is null);
         });
         looking.MapGet("/api/grains", async (string? kind, string? silo, string? job, RunCatalog catalog) =>
             Results.Json(await catalog.FindGrains(new GrainQuery(kind ?? "", silo ?? "", job ?? "")), RunsEndpoint.Json));

@@ -57,9 +57,9 @@ internal static class LearningRoutes
 
     private static async Task Answers(string run, string? form, HttpResponse response, RunCatalog catalog)
     {
-        var batch = await BatchOf(run, catalog);
-        var (file, lines) = await batch.LinesOf(null, LineResponses.FormOf(form, isOfPrompts: true));
-        await response.WriteAnswers(file, lines);
+        var folder = (await catalog.Find(run)).Folder;
+        var source = File.Exists(folder.Recipe) ? IResultSource.Of(folder, folder.LoadRecipe()) : null;
+        await response.WriteResults(source ?? throw new NotFoundException($"run {run} has no batch or sheet"), form);
     }
 
     private static Task Pairs(HttpResponse response, IAsyncEnumerable<string> results) =>
