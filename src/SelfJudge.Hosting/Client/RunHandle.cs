@@ -72,7 +72,12 @@ public sealed class RunHandle
             await Task.Delay(LookPeriod, WallClock.Time, cancellation).ConfigureAwait(false);
             isOver = _following.IsCompleted;
             await foreach (var (_, row) in source.Read(next).ConfigureAwait(false))
-                yield return new BatchAnswer(next++, row.Prompt[^1].Content, row.Response ?? row.Answer, row.Error);
+                yield return new BatchAnswer(next++, row.Prompt[^1].Content, row.Response ?? row.Answer, row.Error)
+                {
+                    Doubt = row.Doubt,
+                    Check = row.Check,
+                    Hash = row.Hash,
+                };
         }
         await WaitAsync(cancellation).ConfigureAwait(false);
     }
