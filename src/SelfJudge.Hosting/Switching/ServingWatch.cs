@@ -12,13 +12,17 @@ internal sealed class ServingWatch(ServedModels models, bool isLocal, IGrainFact
 {
     public static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
 
+    private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(10);
+
     private readonly ServedName[] _options =
         [.. models.Options.Models.Select(option => new ServedName(option.Name, FullPathOf(option.Model)))];
 
     private readonly TaskCompletionSource _joined = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _opened = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Dictionary<Guid, string?> _tried = [];
+    private readonly Dictionary<string, string> _warnings = []; // of the names whose last change has failed
     private ModelSwitch[]? _made;
+    private long _lastTried;
 
     /// <summary>Begins to serve. Only a silo that was started with models waits for them.</summary>
     /// <exception cref="UserError">One of those is not there, and no switch has replaced it.</exception>
@@ -51,20 +55,24 @@ internal sealed class ServingWatch(ServedModels models, bool isLocal, IGrainFact
     // It must not change when the folder is deleted, or a link in it is.
     private static string FullPathOf(string model) => Path.TrimEndingDirectorySeparator(Path.GetFullPath(model));
 
-    private async Task Follow()
+    /// <summary>Makes the switches that are new, and after a pause those that have failed.</summary>
+    public async Task Follow()
     {
         var switches = await Report();
-        if (_made?.Select(made => made.Id).SequenceEqual(switches.Select(made => made.Id)) == true)
+        var retries = _warnings.Count > 0 && time.GetElapsedTime(_lastTried) >= RetryPause;
+        if (!retries && _made?.Select(made => made.Id).SequenceEqual(switches.Select(made => made.Id)) == true)
             return;
-        foreach (var made in switches.Where(made => !_tried.ContainsKey(made.Id)))
+        foreach (var made in switches.Where(made => !_tried.ContainsKey(made.Id) || _warnings.ContainsKey(made.Name)))
             _tried[made.Id] = await Try(made.Name, made.Model);
         if (_made is null)
             await models.Open(grains, except: [.. switches.Where(s => _tried[s.Id] is null).Select(s => s.Name)]);
-        foreach (var ended in (_made ?? []).ExceptBy(switches.Select(made => made.Name), made => made.Name))
-            await Try(ended.Name, models.Options.Models.FirstOrDefault(option => option.Name == ended.Name)?.Model);
+        var changed = (_made ?? []).Select(made => made.Name).Concat(_warnings.Keys);
+        foreach (var ended in changed.Except(switches.Select(made => made.Name)).ToList())
+            await Try(ended, models.Options.Models.FirstOrDefault(option => option.Name == ended)?.Model);
         foreach (var id in _tried.Keys.Except(switches.Select(made => made.Id)).ToList())
             _tried.Remove(id);
         _made = switches;
+        _lastTried = time.GetTimestamp();
         _opened.TrySetResult();
         if (isLocal)
             ServedRuns.NoteLocal(switches);
@@ -85,11 +93,16 @@ internal sealed class ServingWatch(ServedModels models, bool isLocal, IGrainFact
         try
         {
             await models.Switch(name, path is null ? null : Resolve(name, path), grains);
+            if (_warnings.Remove(name) && path is not null)
+                Notes.Say($"this silo now serves {path} as {name}");
             return null;
         }
         catch (Exception e) when (Failures.Explain(e) is { } reason)
         {
-            Notes.Say($"warning: this silo cannot serve {path} as {name}: {reason}");
+            var warning = $"warning: this silo cannot serve {path} as {name}, and keeps trying: {reason}";
+            if (_warnings.GetValueOrDefault(name) != warning)
+                Notes.Say(warning);
+            _warnings[name] = warning;
             return reason;
         }
     }
