@@ -3,7 +3,6 @@ using SelfJudge.Preferences.Evaluation;
 using SelfJudge.Preferences.Learning;
 using SelfJudge.Preferences.Methods;
 using SelfJudge.Preferences.Recipes;
-using SelfJudge.Preferences.Settings;
 using SelfJudge.Preferences.Tournaments;
 using SelfJudge.Runs.Folders;
 using SelfJudge.Runs.Judging;
@@ -65,8 +64,7 @@ internal sealed class Continuation(RunFolder run)
         var inherited = Earlier.AllStages.Where(s => ancestors.Contains(s.Name)).Append(Last with { Name = Policy });
         return Earlier with
         {
-            // A line keeps the rules that it began with. Those of revision 6 are the first that know lines.
-            Revision = Math.Max(Earlier.Revision, Revisions.Sixth),
+            Revision = RunOrigin.RulesOfLine(run, Earlier).Number,
             // Random initial weights are made from the seed.
             Seed = Earlier.Model.Path is null ? Earlier.Seed : unchecked(Earlier.Seed + 1),
             Continues = new()

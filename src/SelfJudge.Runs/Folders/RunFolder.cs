@@ -134,7 +134,7 @@ public sealed record RunFolder(string Path)
         : Directory.EnumerateFileSystemEntries(Path).Select(e => System.IO.Path.GetFileName(e)).Order(StringComparer.Ordinal)
             .FirstOrDefault(e => !AtomicFolder.IsTemporary(e) && !IsUsersLog(e)
                 && !e.StartsWith(System.IO.Path.GetFileName(Storage), StringComparison.Ordinal)
-                && new[] { Marker, Lock, Address }.All(f => System.IO.Path.GetFileName(f) != e));
+                && new[] { Marker, Lock, Address, Origin }.All(f => System.IO.Path.GetFileName(f) != e));
 
     /// <summary>Whether a file is one that a shell or a scheduler sends a command's output to. A run never writes one.</summary>
     internal static bool IsUsersLog(string path) => System.IO.Path.GetExtension(path) is ".log" or ".out" or ".err"
