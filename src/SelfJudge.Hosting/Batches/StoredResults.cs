@@ -1,4 +1,3 @@
-using SelfJudge.Abstractions;
 using SelfJudge.Answering.Answers;
 
 namespace SelfJudge.Hosting;

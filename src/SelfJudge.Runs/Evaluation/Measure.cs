@@ -1,7 +1,6 @@
 using SelfJudge.Preferences.Data.Tasks;
 using SelfJudge.Preferences.Evaluation;
 using SelfJudge.Preferences.Judging;
-using SelfJudge.Preferences.Recipes;
 using SelfJudge.Preferences.Statistics;
 using SelfJudge.Preferences.Tasks;
 using SelfJudge.Runs.Logs;

@@ -1,4 +1,3 @@
-using SelfJudge.Abstractions;
 using SelfJudge.Answering;
 using SelfJudge.Answering.Answers;
 using SelfJudge.Hosting.Tests.Serving;
