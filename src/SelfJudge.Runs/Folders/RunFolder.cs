@@ -51,7 +51,10 @@ public sealed record RunFolder(string Path)
     /// <summary>The examples of its task, with those of earlier runs.</summary>
     internal string Examples => In("examples.jsonl");
 
-    /// <summary>The rows of its sheet, with the final model's answers to the blank ones.</summary>
+    /// <summary>The rows of its sheet, once it has begun to fill them. Runs of version 0.5.0 lack it.</summary>
+    internal string Sheet => In("sheet.jsonl");
+
+    /// <summary>Those rows that are done, with the final model's answers to the blank ones.</summary>
     internal string Filled => In("filled.jsonl");
 
     /// <summary>A learning batch's prompts.</summary>
@@ -131,7 +134,7 @@ public sealed record RunFolder(string Path)
         : Directory.EnumerateFileSystemEntries(Path).Select(e => System.IO.Path.GetFileName(e)).Order(StringComparer.Ordinal)
             .FirstOrDefault(e => !AtomicFolder.IsTemporary(e) && !IsUsersLog(e)
                 && !e.StartsWith(System.IO.Path.GetFileName(Storage), StringComparison.Ordinal)
-                && new[] { Marker, Lock, Address }.All(f => System.IO.Path.GetFileName(f) != e));
+                && new[] { Marker, Lock, Address, Origin }.All(f => System.IO.Path.GetFileName(f) != e));
 
     /// <summary>Whether a file is one that a shell or a scheduler sends a command's output to. A run never writes one.</summary>
     internal static bool IsUsersLog(string path) => System.IO.Path.GetExtension(path) is ".log" or ".out" or ".err"
