@@ -23,6 +23,10 @@ public sealed record FaithfulnessRecipe
     [Setting("The cost of two or three words that no example puts side by side.", AtLeast = 0, AtMost = 100)]
     public double Phrasing { get; init; } = 2;
 
+    /// <summary>For counts that are seldom wrong: no wording makes up for a likely fault.</summary>
+    internal static FaithfulnessRecipe Strict { get; } =
+        new() { Missing = 20, Contradicted = 20, Unsupported = 20, Repeated = 15 };
+
     internal double CostOf(Fault fault) => fault.Certainty * fault.Kind switch
     {
         FaultKind.Missing => Missing,

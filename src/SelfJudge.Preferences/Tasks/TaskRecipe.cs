@@ -1,6 +1,7 @@
 using System.Text.Json;
 using SelfJudge.Preferences.Data;
 using SelfJudge.Preferences.Data.Tasks;
+using SelfJudge.Preferences.Records;
 using SelfJudge.Preferences.Settings;
 using SelfJudge.Preferences.Templates;
 
@@ -44,6 +45,14 @@ public sealed record TaskRecipe
     [Setting("The share of the examples on which the run checks itself, up to 200.", AtLeast = 0, AtMost = 0.5)]
     public double HeldOut { get; init; } = 0.2;
 
+    [Setting("Write a row as JSON if its plain record could be misread, because a value looks like further cells.")]
+    public bool ExactRecords { get; init; }
+
+    [Setting("Also learn the examples' single sentences, and write a faulty answer again sentence by sentence.")]
+    public bool Rewrite { get; init; }
+
+    internal RecordFormat Format => new(From);
+
     /// <summary>Columns match whatever their case.</summary>
     internal static StringComparer Columns => StringComparer.OrdinalIgnoreCase;
 
@@ -52,11 +61,13 @@ public sealed record TaskRecipe
         columns.Contains(column) ? column : columns.FirstOrDefault(name => Columns.Equals(name, column));
 
     /// <summary>A row as the model sees it. A single column needs no name.</summary>
-    internal string RecordOf(RowCells row) => From is [var only] ? row[only]
-        : string.Join("; ", from column in From
-                            let cell = row[column]
-                            where cell != ""
-                            select $"{column}: {cell}");
+    internal string RecordOf(RowCells row)
+    {
+        if (From is [var only])
+            return row[only];
+        var cells = From.Select(column => new Cell(column, row[column])).Where(cell => cell.Value != "").ToList();
+        return ExactRecords ? Format.Write(cells) : RecordFormat.Plain(cells);
+    }
 
     internal IReadOnlyList<Turn> WithSystem(IReadOnlyList<Turn> prompt) =>
         System is null || prompt.Any(turn => turn.Role == Role.System) ? prompt

@@ -1,15 +1,12 @@
 namespace SelfJudge.Preferences.Faithfulness;
 
-/// <summary>What the examples show about writing a text from a record. No rule knows a language or a trade.</summary>
+/// <summary>Judges a text by the stems of its words, as runs of revision 6 do.</summary>
 internal sealed record WritingHabits(KeptWords Kept, CuedWords Cued, List<Polarity> Polarities, Phrasing Phrasing,
     Slots? Slots = null)
 {
-    // The counts travel with every request to a judge.
-    private const int MostExamples = 500;
-
     public static WritingHabits Fit(IEnumerable<Description> all)
     {
-        List<Description> examples = [.. all.TakeLast(MostExamples)];
+        List<Description> examples = [.. all];
         var kept = KeptWords.Fit(examples);
         return new(kept, CuedWords.Fit(examples, kept), Polarity.Fit(examples, kept), Phrasing.Fit(examples),
             Slots.Fit(examples, kept));

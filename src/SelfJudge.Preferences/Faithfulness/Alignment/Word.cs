@@ -10,7 +10,7 @@ internal sealed partial record Word(string Text, string Stem, int Occurrence, in
 {
     private const int StemLength = 5;
 
-    private const string Unspaced = @"\p{IsCJKUnifiedIdeographs}\p{IsHiragana}\p{IsKatakana}\p{IsHangulSyllables}"
+    internal const string Unspaced = @"\p{IsCJKUnifiedIdeographs}\p{IsHiragana}\p{IsKatakana}\p{IsHangulSyllables}"
         + @"\p{IsThai}\p{IsLao}\p{IsKhmer}\p{IsMyanmar}";
 
     /// <summary>A second "high" is another term than the first, because a row may need both.</summary>

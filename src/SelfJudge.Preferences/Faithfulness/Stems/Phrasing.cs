@@ -12,9 +12,7 @@ internal sealed record Phrasing(Dictionary<string, int> Phrases, string[] OpenCo
     private const int CopiedRun = 4, MostClosedValues = 8;
     private const double CopyAllowance = 0.1;
 
-    private Dictionary<string, double> SettledAfter => field ??= Settled(Beginning);
-
-    private Dictionary<string, double> SettledBefore => field ??= Settled(Ending);
+    private PhraseCounts Counts => field ??= new(Phrases);
 
     public static Phrasing Fit(IReadOnlyList<Description> examples)
     {
@@ -33,34 +31,15 @@ internal sealed record Phrasing(Dictionary<string, int> Phrases, string[] OpenCo
         // A text has to use its values as they are, also those that no example has.
         var values = text.Record.Cells.ConvertAll(cell => Tokens(cell.Value));
         var given = values.SelectMany(PhrasesOf).ToHashSet();
-        var unseen = values.SelectMany(value => value).Where(word => !SettledBefore.ContainsKey(word)).ToHashSet();
+        var unseen = values.SelectMany(value => value).Where(word => !Counts.Knows(word)).ToHashSet();
         foreach (var phrase in PhrasesOf(Tokens(text, OpenColumns)))
-            if (!given.Contains(phrase) && !unseen.Overlaps(phrase.Split(' ')) && Oddness(phrase) is > 0 and var odd)
+            if (!given.Contains(phrase) && !unseen.Overlaps(phrase.Split(' '))
+                && Counts.Oddness(phrase) is > 0 and var odd)
                 yield return new(FaultKind.Phrasing, phrase, odd);
     }
 
-    // Three words count half, and only where both of their pairs are known, so that no place is blamed twice.
-    private double Oddness(string phrase)
-    {
-        if (Phrases.ContainsKey(phrase))
-            return 0;
-        var (beginning, ending) = (Beginning(phrase), Ending(phrase));
-        var odd = (SettledAfter.GetValueOrDefault(beginning) + SettledBefore.GetValueOrDefault(ending)) / 2;
-        if (!beginning.Contains(' '))
-            return odd;
-        return Phrases.ContainsKey(beginning) && Phrases.ContainsKey(ending) ? odd / 2 : 0;
-    }
-
-    // The chance that a neighbour is a known one. By Good and Turing, a new one is as likely as all seen only once.
-    private Dictionary<string, double> Settled(Func<string, string> contextOf) =>
-        Phrases.GroupBy(phrase => contextOf(phrase.Key), phrase => phrase.Value).ToDictionary(counts => counts.Key,
-            counts => 1 - (counts.Count(count => count == 1) + 1.0) / (counts.Sum() + 1));
-
-    private static string Beginning(string phrase) => phrase[..phrase.LastIndexOf(' ')];
-
-    private static string Ending(string phrase) => phrase[(phrase.IndexOf(' ') + 1)..];
-
-    private static IEnumerable<string> PhrasesOf(string[] tokens) => Runs(tokens, 2).Concat(Runs(tokens, 3));
+    private static IEnumerable<string> PhrasesOf(string[] tokens) =>
+        PhraseCounts.Runs(tokens, 2).Concat(PhraseCounts.Runs(tokens, 3));
 
     private static string[] Tokens(string text) => Array.FindAll(Word.WithMarks(text), token => token != "-");
 
@@ -85,8 +64,5 @@ internal sealed record Phrasing(Dictionary<string, int> Phrases, string[] OpenCo
         return Runs(text.Text).Select(run => copied.Contains(run) ? 1.0 : 0).DefaultIfEmpty().Average();
     }
 
-    private static IEnumerable<string> Runs(string text) => Runs(Word.WithMarks(text), CopiedRun);
-
-    private static IEnumerable<string> Runs(string[] tokens, int length) =>
-        tokens.Skip(length - 1).Select((_, start) => string.Join(' ', tokens, start, length));
+    private static IEnumerable<string> Runs(string text) => PhraseCounts.Runs(Word.WithMarks(text), CopiedRun);
 }

@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using SelfJudge.Preferences.Records;
 
 namespace SelfJudge.Preferences.Faithfulness;
 
@@ -13,14 +14,14 @@ internal sealed record RecordCell(string Column, string Value, List<Word> NameWo
 }
 
 /// <summary>A prompt read as <c>column: value; column: value</c>. Any other text is a single cell.</summary>
-internal sealed partial class RecordText
+internal sealed class RecordText
 {
     public RecordText(string text)
     {
         Text = text;
         Words = Word.Split(text);
         Terms = [.. Words.Select(word => word.Term)];
-        Cells = [.. from cell in CellPattern().Matches(text)
+        Cells = [.. from cell in RecordFormat.LikelyCell().Matches(text)
                     let name = cell.Groups["name"]
                     let value = cell.Groups["value"]
                     select new RecordCell(name.Value, value.Value.ToLowerInvariant(), Within(name), Within(value))];
@@ -38,14 +39,6 @@ internal sealed partial class RecordText
     /// <summary>All that could make a writer use a word: the record's words, its cells, and their values.</summary>
     public HashSet<string> Cues { get; }
 
-    /// <summary>A record cut into its cells as they are written.</summary>
-    public static IEnumerable<(string Column, string Text)> Pieces(string text) =>
-        CellPattern().Matches(text).Select(cell => (cell.Groups["name"].Value, cell.Value));
-
     private List<Word> Within(Group part) =>
         Words.FindAll(word => word.Start >= part.Index && word.End <= part.Index + part.Length);
-
-    [GeneratedRegex(@"(?:(?<name>[^:;\n]{1,60}): )?(?<value>.+?)(?:(?:; |\n)(?=[^:;\n]{1,60}: )|\z)",
-        RegexOptions.Singleline)]
-    private static partial Regex CellPattern();
 }
