@@ -1,6 +1,7 @@
 using SelfJudge.Answering;
 using SelfJudge.Preferences.Data;
 using SelfJudge.Preferences.Data.Tasks;
+using SelfJudge.Preferences.Settings;
 using SelfJudge.Preferences.Tasks;
 using SelfJudge.Runs.Reporting;
 
@@ -14,7 +15,7 @@ internal sealed class TaskColumns(AlignOptions options, List<string> files)
 
     /// <returns>The task, and each column that it leaves out, with the reason.</returns>
     /// <exception cref="DataException">A named column is not there.</exception>
-    public (TaskRecipe Task, List<string> LeftOut) Choose()
+    public (TaskRecipe Task, List<string> LeftOut) Choose(RevisionRules rules)
     {
         if (options.Fill is null)
         {
@@ -31,6 +32,10 @@ internal sealed class TaskColumns(AlignOptions options, List<string> files)
         var added = ResultColumns.AddedTo(columns).ToHashSet();
         var reasons = columns.Except([fill]).ToDictionary(column => column,
             column => added.Contains(column) ? "added by submit" : choice.ReasonToLeaveOut(column));
+        // Where texts state every cell, a rare one must not be dropped only because no example has it.
+        if (rules.ReadsCells && choice.AreStated([.. reasons.Keys.Where(column => reasons[column] is null)]))
+            foreach (var rare in reasons.Keys.Except(added).Where(choice.IsRare).ToList())
+                reasons[rare] = null;
         List<string> from = options.From.Count == 0 ? [.. reasons.Keys.Where(column => reasons[column] is null)]
             : [.. options.From.SelectMany(name => columns.Contains(name) ? [name] : name.Split(','))
                 .Select(name => SheetRows.Require(files[0], columns, name.Trim(), "correct --from")).Distinct()];

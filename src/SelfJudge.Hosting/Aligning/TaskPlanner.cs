@@ -6,6 +6,7 @@ using SelfJudge.Preferences.Data.Tasks;
 using SelfJudge.Preferences.Faithfulness;
 using SelfJudge.Preferences.Methods;
 using SelfJudge.Preferences.Recipes;
+using SelfJudge.Preferences.Rewriting;
 using SelfJudge.Preferences.Settings;
 using SelfJudge.Preferences.Tasks;
 using SelfJudge.Preferences.Templates;
@@ -20,18 +21,21 @@ internal sealed class TaskPlanner(AlignOptions options, RecipeOverrides settings
     private const int EpochsOfTexts = 3, EpochsOfOthers = 10, EnoughSteps = 400;
     private const int MostUntimedSteps = 64, MostPasses = 3, ShownCharacters = 300;
 
+    private RevisionRules Rules => settings.Rules ?? new(Revisions.Seventh);
+
     public PlanDraft Draft()
     {
         CheckOptions();
         var columns = new TaskColumns(options, files);
-        var (task, leftOut) = columns.Choose();
+        var (task, leftOut) = columns.Choose(Rules);
         var draft = Outline(task);
         var rows = TaskRows.Read(draft.Task!, draft.Data, columns.Sheets);
         var data = new ExampleData(draft, null, rows);
         if (Corrections.Describe(data.Rows) is { } found)
             Notes.Tell($"found: {found}");
         TaskColumns.CheckCount(files[0], data.Examples.DistinctBy(example => example.Key).Count());
-        draft = WithStages(ForExamples(RunRecipe.Resolve(draft, isPlan: false), data.Examples), data);
+        draft = ForExamples(RunRecipe.Resolve(draft, isPlan: false), data.Examples);
+        draft = WithStages(WithRewriting(draft, data.Learned), data);
         var recipe = RunRecipe.Resolve(RecipeFile.With(draft, "align", settings), isPlan: false);
         AdapterLayers.Check(recipe);
         data = TaskFit.Read(recipe, rows);
@@ -67,7 +71,7 @@ internal sealed class TaskPlanner(AlignOptions options, RecipeOverrides settings
     {
         Name = "examples",
         Revision = Revisions.Seventh,
-        Task = task,
+        Task = task with { ExactRecords = Rules.ReadsCells && task.From.Count > 1 },
         Data = RunRecipe.DataOf(files),
         Model = new() { Path = options.Model, DialogueTemplate = DialogueTemplate.Auto, Thinking = false },
         Judge = new()
@@ -86,7 +90,7 @@ internal sealed class TaskPlanner(AlignOptions options, RecipeOverrides settings
         var kind = settings.Has("task.answers") ? recipe.Task!.Answers
             : AnswerShapes.KindOf(distinct.ConvertAll(example => example.Answer));
         var isChecked = settings.Has("judge.form") ? recipe.ChecksFaithfulness
-            : kind == AnswerKind.Text && FaithfulnessScore.Suits(distinct.ConvertAll(e => e.ToDescription()));
+            : kind == AnswerKind.Text && TaskJudge.Suits(recipe, distinct);
         var systems = examples.Select(e => e.Prompt[0] is { Role: Role.System } first ? first.Content : null);
         var common = systems.Distinct().ToList() is [var only] ? only : null;
         var tokens = TaskFit.TokensFor(recipe, examples);
@@ -98,16 +102,29 @@ internal sealed class TaskPlanner(AlignOptions options, RecipeOverrides settings
         };
     }
 
+    private Recipe WithRewriting(Recipe recipe, List<TaskExample> learned)
+    {
+        if (!recipe.ChecksFaithfulness || !Rules.ReadsCells)
+            return recipe;
+        recipe = recipe with { Judge = recipe.Judge with { Faithfulness = FaithfulnessRecipe.Strict } };
+        if (settings.Has("task.rewrite") || recipe.Judge.Graders.Count > 0)
+            return recipe;
+        var rewriting = recipe with { Task = recipe.Task! with { Rewrite = true } };
+        return TaskJudge.Fit(rewriting, learned).Rewrites ? rewriting : recipe;
+    }
+
     private Recipe WithStages(Recipe recipe, ExampleData data)
     {
         var epoch = (data.Learned.Count + TaskStages.Sft.PolicyExamples - 1) / TaskStages.Sft.PolicyExamples;
         var epochs = recipe.Task!.Answers == AnswerKind.Text ? EpochsOfTexts : EpochsOfOthers;
-        List<StageRecipe> stages = [TaskStages.Sft with { Steps = Math.Clamp(EnoughSteps, epoch, epochs * epoch) }];
+        var steps = recipe.Task.Rewrite ? epoch + Curriculum.Size / TaskStages.Sft.PolicyExamples
+            : Math.Clamp(EnoughSteps, epoch, epochs * epoch);
+        List<StageRecipe> stages = [TaskStages.Sft with { Steps = steps }];
         var isGraded = recipe.Judge.Graders.Count > 0;
         if (isGraded && data.PromptCount == 0)
             throw new UserError("--grader judges the model's own answers: add rows without an answer, or --prompts");
         if (data.PromptCount is > 0 and var prompts && (isGraded || recipe.ChecksFaithfulness))
-            stages.Add(isGraded ? Graded(SelfPlay(prompts)) : SelfPlay(prompts));
+            stages.Add(isGraded ? Graded(SelfPlay(recipe.Task, prompts)) : SelfPlay(recipe.Task, prompts));
         recipe = recipe with { Stages = stages, Control = stages.Count > 1 ? stages[0].Name : null };
         return recipe.WithEach(s => settings.Touches(recipe, s.Name, "epochs") ? s with { Steps = 0 } : s);
     }
@@ -115,15 +132,15 @@ internal sealed class TaskPlanner(AlignOptions options, RecipeOverrides settings
     // A grader's scores may be of any size, so likelihood could outweigh them.
     private static StageRecipe Graded(StageRecipe stage) => stage with { Judge = GraderRecipe.All, Prior = new() };
 
-    private StageRecipe SelfPlay(int prompts)
+    private StageRecipe SelfPlay(TaskRecipe task, int prompts)
     {
-        var stage = TaskStages.SelfJudge(TaskStages.Sft);
+        var stage = TaskStages.SelfJudge(TaskStages.Sft, task);
         var pass = (prompts + stage.Prompts - 1) / stage.Prompts;
         var steps = Math.Clamp(stage.Steps, pass, MostPasses * pass);
         return stage with { Steps = options.Time is null ? Math.Min(steps, MostUntimedSteps) : steps };
     }
 
-    private static void Announce(Recipe recipe, ExampleData data, List<string> leftOut)
+    private void Announce(Recipe recipe, ExampleData data, List<string> leftOut)
     {
         var task = recipe.Task!;
         Notes.Tell($"data: {data.Examples.Count:N0} examples, {data.HeldOut.Count} of them held out for the check, and "
@@ -147,6 +164,11 @@ internal sealed class TaskPlanner(AlignOptions options, RecipeOverrides settings
             : recipe.ChecksFaithfulness ? $"answers: {answers}, which are judged by their faithfulness to the row"
             : $"answers: {answers}. These cannot be checked against their rows, so only the examples are learned; "
                 + "self-play needs a --grader");
+        if (data.Card.Judge.Rewrites)
+            Notes.Tell("a faulty answer is written again, sentence by sentence");
+        else if (data.Card.Judge.Cells is not null && !recipe.HasGraders()
+            && (task.Rewrite || !settings.Has("task.rewrite")))
+            Notes.Tell("note: too few examples can be cut into sentences, so a faulty answer is not written again");
     }
 
     private static string Shortened(string text) =>

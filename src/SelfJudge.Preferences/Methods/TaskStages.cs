@@ -1,4 +1,5 @@
 using SelfJudge.Preferences.Learning;
+using SelfJudge.Preferences.Tasks;
 using SelfJudge.Preferences.Tournaments;
 
 namespace SelfJudge.Preferences.Methods;
@@ -23,18 +24,19 @@ internal static class TaskStages
     };
 
     /// <summary>Self-play after a supervised stage, whose frozen model is its judge and its reference.</summary>
-    public static StageRecipe SelfJudge(StageRecipe sft) => new()
+    public static StageRecipe SelfJudge(StageRecipe sft, TaskRecipe task) => new()
     {
         Name = "Self-Judge",
         Method = StageMethod.SelfJudge,
         From = sft.Name,
         Steps = 48,
         Prompts = 4,
-        Samples = 7,
+        // A rewritten text mends more faults than further detours would.
+        Samples = task.Rewrite ? 3 : 7,
         Branch = 1,
         Triplets = TripletPattern.BestAgainstFirst,
         // Of two answers that are about as good, the likelier wins, so that the model settles on one way to write.
-        Prior = new() { Weight = 0.3 },
+        Prior = new() { Weight = task.Rewrite ? 0.1 : 0.3 },
         // Imitation changes only the decision in which the winner differs. DPO also moves what is right already.
         Loss = new() { NllWeight = 8 },
         Replay = 1,

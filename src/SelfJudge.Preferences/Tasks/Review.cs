@@ -34,9 +34,11 @@ internal sealed record Review(int Doubt, string? Check, string[] Columns)
         // The costliest faults explain the doubt, even if the judge is not certain of them.
         var costs = card.Judge.Weights;
         var highest = faults.Select(costs.CostOf).DefaultIfEmpty().Max();
-        var named = faults.Where(fault => fault.IsLikely && fault.Kind != FaultKind.Phrasing
+        var named = faults.Where(fault => fault.IsSerious
             || costs.CostOf(fault) > highest / 2).Select(fault => fault with { Certainty = 1 }).ToList();
         var columns = named.Where(fault => fault.Kind is FaultKind.Missing or FaultKind.Contradicted);
+        if (card.Judge.Cells is not null && faults.FindAll(fault => fault.IsSerious) is [_, ..] serious)
+            alarms.Add(FaithfulnessScore.Describe(serious)!);
         var check = alarms.Count > 0 ? string.Join("; ", alarms) : FaithfulnessScore.Describe(named);
         return new(doubt, check ?? "the model is unsure", [.. columns.Select(fault => fault.Subject).Distinct()]);
     }
@@ -52,7 +54,7 @@ internal sealed record Review(int Doubt, string? Check, string[] Columns)
 
     private static double OddsOf(TaskCard card, TaskAnswer answer, List<Fault> faults)
     {
-        if (card.Judge.Habits is not null)
+        if (card.Judge.ChecksFacts)
             return OddsOf(card.Judge, answer, faults);
         var nats = Math.Max(0, -answer.LogProb);
         var ofToken = nats / Math.Max(1, answer.Tokens);
@@ -62,8 +64,11 @@ internal sealed record Review(int Doubt, string? Check, string[] Columns)
 
     private static IEnumerable<string> Alarms(TaskCard card, TaskAnswer answer)
     {
-        if (card.Familiar?.IsUnlike(answer.Input) == true)
+        if (card.Familiar?.IsUnlike(card.Task.Format.Read(answer.Input)) == true)
             yield return "the input is unlike any example";
+        if (card.Judge.Cells is { } cells)
+            foreach (var cell in cells.Format.Read(answer.Input).Where(cell => !cells.Columns.ContainsKey(cell.Column)))
+                yield return cell.Column == "" ? "the input is no row" : $"no example shows how to say {cell.Column}";
         if (answer.IsInputCut)
             yield return "the input was too long";
         if (answer.IsCutOff)

@@ -21,7 +21,7 @@ internal sealed record TaskCard(TaskRecipe Task, SamplingOptions Sampling, Faith
 
     /// <summary>The size of a batch's tournaments. Where words cannot be checked, the greedy answer stands.</summary>
     [JsonIgnore]
-    public int Samples => Judge.Habits is null ? 1 : UsualSamples;
+    public int Samples => Judge.ChecksFacts ? UsualSamples : 1;
 
     /// <summary>By default, a batch plays a tournament only if the first answer has at least this doubt.</summary>
     public int TournamentDoubt { get; init; } = Review.WorthChecking;
@@ -32,6 +32,10 @@ internal sealed record TaskCard(TaskRecipe Task, SamplingOptions Sampling, Faith
     /// <exception cref="JsonException">The text is no card.</exception>
     public static TaskCard FromJson(string json) =>
         JsonSerializer.Deserialize<TaskCard>(json, Json) ?? throw new JsonException("it is empty");
+
+    /// <summary>A rewritten text may be longer than any sample, unless a user has asked for another limit.</summary>
+    public int RewriteWithin(SamplingOptions asked) =>
+        asked.MaxNewTokens == Sampling.MaxNewTokens ? int.MaxValue : asked.MaxNewTokens;
 
     public string ToJson() => JsonSerializer.Serialize(this, Json);
 }

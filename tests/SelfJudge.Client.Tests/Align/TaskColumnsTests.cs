@@ -17,7 +17,7 @@ public sealed class TaskColumnsTests : IDisposable
     {
         var file = _folder.Write("a.csv", $"text,a,b{oddLine}", 12, n => $"Text {n},x {n},y");
         var columns = new TaskColumns(PlanFolder.Llama with { Fill = "text" }, [file]);
-        var task = columns.Choose().Task;
+        var task = columns.Choose(new(7)).Task;
         if (isPlain)
             File.Delete(file);
 
@@ -41,7 +41,7 @@ public sealed class TaskColumnsTests : IDisposable
         var cells = string.Concat(Enumerable.Repeat(",7", width));
         var file = _folder.Write("a.csv", $"text{header}", rows, n => $"Text {n}{cells}");
         var before = GC.GetAllocatedBytesForCurrentThread();
-        var task = new TaskColumns(PlanFolder.Llama with { Fill = "text" }, [file]).Choose().Task;
+        var task = new TaskColumns(PlanFolder.Llama with { Fill = "text" }, [file]).Choose(new(7)).Task;
         Assert.Equal(rows, TaskRows.Read(task, new() { Pairs = file }).OfExamples.Count);
         return GC.GetAllocatedBytesForCurrentThread() - before;
     }

@@ -1,9 +1,7 @@
-using SelfJudge.Preferences.Data.Tasks;
 using SelfJudge.Preferences.Faithfulness;
 using SelfJudge.Preferences.Judging;
 using SelfJudge.Preferences.Statistics;
 using SelfJudge.Preferences.Tasks;
-using SelfJudge.Tests.Shared;
 
 namespace SelfJudge.Preferences.Tests.Tasks;
 
@@ -11,18 +9,8 @@ public sealed class FaithfulnessTests
 {
     private const string Row = "name: Nimbus; plant: rose; colour: pink; height: 60 cm; fragrant: no";
 
-    private static readonly TaskRecipe Plants = new()
-    {
-        Fill = "label",
-        From = ["name", "plant", "colour", "season", "height", "light", "fragrant", "good for"],
-    };
-
-    private static readonly List<Description> Examples =
-    [
-        .. SheetRows.Read(Path.Combine(TestData.RepositoryRoot(), "samples/plants/plants.csv"), Plants, new(), false)
-            .Where(row => row.Given is not null).Select(row => new Description(row.Prompt[^1].Content, row.Given!)),
-    ];
-
+    private static readonly TaskRecipe Plants = PlantSheet.Task;
+    private static readonly List<Description> Examples = PlantSheet.Examples;
     private static readonly FaithfulnessScore Score = new(new(), WritingHabits.Fit(Examples));
 
     [Theory]
@@ -106,7 +94,7 @@ public sealed class FaithfulnessTests
     public void A_review_says_what_to_check_only_where_there_is_doubt(string row, string text, bool isCut,
         string? check)
     {
-        var familiar = FamiliarInputs.Fit(Examples.Select(example => example.Record.Text));
+        var familiar = FamiliarInputs.Fit(Examples.Select(example => example.Prompt), Plants.Format);
         var card = TaskCard.FromJson(new TaskCard(Plants, new(), Score, null, null, familiar).ToJson());
 
         var review = Review.Of(card, new(row, text, LogProb: -4, Tokens: 20, isCut));

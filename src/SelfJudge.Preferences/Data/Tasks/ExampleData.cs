@@ -103,12 +103,11 @@ internal sealed class ExampleData : TrainingData
     public static TaskCard CardOf(Recipe recipe, List<TaskExample> examples)
     {
         var learned = examples.FindAll(example => !example.IsHeldOut);
-        var habits = recipe.ChecksFaithfulness ? WritingHabits.Fit(learned.Select(e => e.ToDescription())) : null;
         var kind = recipe.Task!.Answers;
-        return new(recipe.Task, recipe.Answering, new(recipe.Judge.Faithfulness, habits),
+        return new(recipe.Task, recipe.Answering, TaskJudge.Fit(recipe, learned),
             kind == AnswerKind.Label ? [.. examples.Select(example => example.Answer).Distinct()] : null,
             kind == AnswerKind.Json ? AnswerShapes.SchemaOf(learned.Select(example => example.Answer)) : null,
-            FamiliarInputs.Fit(examples.Select(example => example.Prompt[^1].Content)))
+            FamiliarInputs.Fit(examples.Select(example => example.Prompt[^1].Content), recipe.Task.Format))
         {
             Examples =
                 [.. learned.TakeLast(MostForDrafts).Select(e => new DraftExample(e.Prompt[^1].Content, e.Answer))],
@@ -124,7 +123,7 @@ internal sealed class ExampleData : TrainingData
     private List<TaskExample> Taught()
     {
         if (Added is null)
-            return Learned;
+            return [.. Learned, .. TaskJudge.Variations(Card.Judge, Learned, this, _recipe.Seed)];
         var earlier = Learned[..^Added.Count];
         new CounterRandom(Seeds.Derive(_recipe.Seed, "repeated")).Shuffle(earlier);
         var repeated = _recipe.Stages[0].Spec.IsRollout ? RepeatedInSelfPlay : RepeatedInSft;

@@ -22,6 +22,17 @@ internal sealed partial class RecordColumns(List<RowCells> rows, string fill)
         return IsId(column, cells) && 2 * mentions < ofExamples.Count ? "an id" : null;
     }
 
+    /// <summary>Whether the examples' texts repeat most of their cells in some columns.</summary>
+    public bool AreStated(List<string> columns) => columns.Count > 1 && _isFilled[true]
+        .SelectMany(row => columns.Where(column => row[column].Length > 3),
+            (row, column) => row[fill].Contains(row[column].Split(',')[0], StringComparison.OrdinalIgnoreCase) ? 1 : 0)
+        .DefaultIfEmpty().Average() >= 0.75;
+
+    /// <summary>Whether so few rows have a column that the examples may lack it by chance.</summary>
+    public bool IsRare(string column) => CellsOf(_isFilled[true], column) is []
+        && CellsOf(rows, column) is [_, ..] cells && 4 * cells.Count <= _isFilled[false].Count()
+        && !IsId(column, cells);
+
     private static List<string> CellsOf(IEnumerable<RowCells> some, string column) =>
         [.. some.Select(row => row[column]).Where(cell => cell != "")];
 
