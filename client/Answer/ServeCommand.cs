@@ -124,7 +124,7 @@ internal sealed class ServeCommand
         var named = parse.GetValue(_model) ?? NamedModel.NewestRun();
         var model = new ServedModel(parse.GetValue(_name) ?? NamedModel.ShortName(named), named)
         {
-            Samples = parse.GetValue(_samples),
+            NamedSamples = parse.GetResult(_samples) is { Implicit: false } ? parse.GetValue(_samples) : null,
             Graders = graders,
             Strength = parse.GetValue(_strength),
             Judge = _probe.Resolve(parse),

@@ -10,7 +10,6 @@ using SelfJudge.Client.Train;
 using SelfJudge.CommandLine;
 using SelfJudge.Hosting;
 using SelfJudge.Hosting.Sessions;
-using SelfJudge.Preferences.Faithfulness;
 using SelfJudge.Preferences.Recipes;
 
 namespace SelfJudge.Client.Answer;
@@ -181,11 +180,9 @@ internal sealed class SubmitCommand
             .Thinking(ThinkingOption.Of(parse));
         model = _probe.Resolve(parse).AppliedTo(_steering.Configured(parse, model).GradedBy(graders), parse.GetValue(_samples) > 1);
         var stop = parse.GetValue(_stop) ?? [];
-        var playsOnlyInDoubt = parse.GetResult(_samples) is { Implicit: true }
-            && model.Weights() is FaithfulnessScore { Habits: not null };
+        model = parse.GetResult(_samples) is { Implicit: true } ? model.ByDoubt() : model;
         return model with
         {
-            TournamentDoubt = playsOnlyInDoubt ? model.Card?.TournamentDoubt : null,
             Sampling = _sampling.Resolve(parse, model.Sampling),
             Prior = _prior.Resolve(parse, model),
             Steering = _steering.Resolve(parse, model),

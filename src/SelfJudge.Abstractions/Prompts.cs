@@ -1,3 +1,4 @@
+using SelfJudge.Preferences.Faithfulness;
 using SelfJudge.Preferences.Judging;
 using SelfJudge.Preferences.Sampling;
 using SelfJudge.Preferences.Settings;
@@ -103,6 +104,14 @@ public sealed record PromptRequest
     /// <summary>If set, a first sample with less doubt is the answer, and no others are drawn.</summary>
     [Id(25)]
     internal int? TournamentDoubt { get; init; }
+
+    /// <summary>If set, a row without a good sample is written again by sentences, in at most so many tokens.</summary>
+    [Id(26)]
+    internal int? RewriteWithin { get; init; }
+
+    /// <summary>The counts that guide a rewriting; null if there is to be none.</summary>
+    internal CellHabits? Rewriter => RewriteWithin is not null && Feedback == FeedbackKind.Tournament
+        && Scoring?.Weights is FaithfulnessScore { Rewrites: true } judge ? judge.Cells : null;
 }
 
 /// <summary>How a stage judges or rewards a prompt's completions in training.</summary>

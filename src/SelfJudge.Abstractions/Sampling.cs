@@ -1,4 +1,7 @@
+using SelfJudge.Preferences.Faithfulness;
 using SelfJudge.Preferences.Recipes;
+using SelfJudge.Preferences.Records;
+using SelfJudge.Preferences.Rewriting;
 using SelfJudge.Preferences.Sampling;
 using SelfJudge.Preferences.Templates;
 
@@ -31,6 +34,13 @@ public sealed record Completion(
 
     /// <summary>The text that a judge reads: the answer if there is one, otherwise the whole text.</summary>
     public string JudgedText() => Answer ?? Text;
+
+    /// <summary>It as a text for some cells.</summary>
+    internal Passage AsPassage(CellHabits habits, IReadOnlyList<Cell> cells)
+    {
+        var passage = Passage.Of(habits, cells, JudgedText().Trim()) with { LogProb = LogProbs.Sum(p => (double)p) };
+        return Finish == FinishReason.Stop ? passage : passage with { Faults = [.. passage.Faults, Fault.CutOff] };
+    }
 }
 
 /// <summary>Asks a policy replica for completions of one prompt, one for each seed.</summary>

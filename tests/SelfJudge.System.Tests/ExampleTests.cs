@@ -71,7 +71,7 @@ public sealed partial class ExampleTests : IAsyncDisposable
     [Fact(Explicit = true)]
     public async Task Only_doubtful_rows_get_the_tournament_that_samples_would_give_to_all()
     {
-        await Succeed(Fill("shop"));
+        await Succeed([.. Fill("shop"), "--set", "task.rewrite=false"]);
         string[] submit = ["submit", "plants.csv", "--model", "shop/adapter", "--out"];
         // All of this model's answers are doubtful, until its threshold is raised.
         await Succeed([.. submit, "doubted.jsonl"]);

@@ -49,6 +49,7 @@ internal sealed partial class FakeModelHost(string name = "fake") : IModelHost
     };
 
     private Func<ulong, int[]>? _writes;
+    private Func<string, string>? _answer;
     private PromptEncoder _encoder = new(WorldTokenizer.Create(), DialogueTemplate.World, Config.MaxPositionEmbeddings);
     private readonly ConcurrentDictionary<string, FakeModel> _models = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, ulong> _saved = new(StringComparer.Ordinal);
@@ -138,6 +139,13 @@ internal sealed partial class FakeModelHost(string name = "fake") : IModelHost
 
     /// <summary>Gives its models another tokenizer and template, and the tokens that they write for each seed.</summary>
     public void Speak(PromptEncoder encoder, Func<ulong, int[]> writes) => (_encoder, _writes) = (encoder, writes);
+
+    /// <summary>Makes it answer each prompt's text with a text.</summary>
+    public void Answer(PromptEncoder encoder, Func<string, string> answer)
+    {
+        _encoder = encoder;
+        _answer = answer;
+    }
 
     public PromptEncoder EncoderOf(string model)
     {
@@ -235,7 +243,10 @@ internal sealed partial class FakeModelHost(string name = "fake") : IModelHost
     /// <summary>The completion of a prompt by a seed.</summary>
     public SampledSequence Complete(int[] prompt, ulong seed, long version)
     {
-        if (_writes?.Invoke(seed) is { } given)
+        var tokenizer = _encoder.Tokenizer;
+        int[]? answer = _answer is null ? null
+            : [.. tokenizer.Encode(_answer(tokenizer.Decode(prompt))), tokenizer.EosToken];
+        if ((answer ?? _writes?.Invoke(seed)) is { } given)
             return new SampledSequence(given, [.. given.Select(_ => -0.5f)], FinishReason.Stop, seed, version);
         var random = new CounterRandom(prompt.Aggregate(seed, (hash, id) => Seeds.Derive(hash, id)));
         int[] ids = [.. Enumerable.Range(0, Length(seed)).Select(_ => _encoder.Tokenizer.IdOf(random.Pick(Content))!.Value),

@@ -43,8 +43,9 @@ internal sealed class FilledSheet(RunFolder run, Recipe recipe) : IResultSource
     private (BatchPrompt, PromptResult) Of(FilledRow row, int index)
     {
         var prompt = BatchPrompt.OfRow(row.Row, index, First);
+        var others = row.Others?.ConvertAll(CompletionResult.Of) ?? [];
         var result = row.Answer is not { } sample ? PromptResult.Unanswered(Job, index, prompt)
-            : new(index, Job, prompt.Turns, sample.Text, 0, [CompletionResult.Of(sample)], [0], []);
+            : new(index, Job, prompt.Turns, sample.Text, 0, [CompletionResult.Of(sample), .. others], [0], []);
         return (prompt, result.Reviewed(Card) with { Id = prompt.Id });
     }
 }

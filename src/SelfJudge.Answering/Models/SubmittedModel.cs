@@ -100,6 +100,13 @@ internal sealed record SubmittedModel(string Name, IReadOnlyList<ModelReference>
                 ? $"{XxHash64.HashToUInt64(Encoding.UTF8.GetBytes(code))}" : ""),
     };
 
+    /// <summary>The model as it answers if nobody names a number of samples: its judge decides what is tried.</summary>
+    public SubmittedModel ByDoubt() => Weights() is FaithfulnessScore { ChecksFacts: true }
+        ? this with { TournamentDoubt = Card!.TournamentDoubt } : this;
+
+    /// <summary>Whether it writes a faulty answer again, sentence by sentence.</summary>
+    public bool Rewrites() => TournamentDoubt is not null && Weights() is FaithfulnessScore { Rewrites: true };
+
     /// <summary>The model without its adapter; itself where it has none.</summary>
     public string BaseId => Chain[^1].BaseId ?? Chain[^1].Id;
 

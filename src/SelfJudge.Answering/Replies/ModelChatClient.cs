@@ -29,7 +29,9 @@ internal sealed class ModelChatClient(Func<Task<ModelClient>> open, string name,
         JsonObject variables = options.Reasoning?.Effort == ReasoningEffort.None ? new() { [JinjaTemplate.Switch] = false } : [];
         var setup = new ChatSetup(turns, model.Format, ToolsOf(options), variables, options.ResponseFormat is ChatResponseFormatJson);
         var request = setup.Prepare(RequestOf(model, setup.Prompt, options));
-        var best = request.Seeds.Count == 1 ? null : await model.Best(request, cancellationToken);
+        var rewrites = options.AdditionalProperties?.ContainsKey("samples") != true && model.Rewrites(request);
+        var best = rewrites ? await model.Rewritten(request, cancellationToken)
+            : request.Seeds.Count == 1 ? null : await model.Best(request, cancellationToken);
         var parser = setup.NewParser();
         await foreach (var piece in best is null ? model.Stream(request, cancellationToken) : new[] { best.Champion }.ToAsyncEnumerable())
         {

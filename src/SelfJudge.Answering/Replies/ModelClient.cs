@@ -116,25 +116,31 @@ internal sealed class ModelClient(IGrainFactory grains, SubmittedModel model, bo
     /// <param name="key">Names the grain. Callers that use one key at the same time share the work.</param>
     /// <param name="index">The prompt's place in its batch.</param>
     public Task<PromptOutcome> Best(string key, int index, IReadOnlyList<Turn> prompt, int samples, ulong seed, SamplingOptions sampling,
-        CancellationToken cancellation) => AskPromptGrain(key, (host, probe) => new PromptRequest
+        CancellationToken cancellation) =>
+        AskPromptGrain(key, PromptOf(index, prompt, samples, seed, sampling), cancellation);
+
+    /// <summary>Whether a request that names no number of samples gets a <see cref="Rewritten"/> answer.</summary>
+    /// <remarks>Some options only mean something for a text that is drawn in one piece.</remarks>
+    public bool Rewrites(ReplyRequest request) => model.Rewrites() && request.Steering?.IsBound != true
+        && request is { Prompt: { Turns: not null, Text: "" }, Alternatives: null, CacheSalt: null, Stop: [] };
+
+    /// <summary>Answers as a batch does: greedily, and if that is doubtful by a tournament and by sentences.</summary>
+    public async Task<BestOfN> Rewritten(ReplyRequest request, CancellationToken cancellation)
+    {
+        // This refuses a prompt that is too long, which a prompt's grain would cut.
+        var opening = await Reply(request with { Sampling = request.Sampling with { MaxNewTokens = 1 } }, cancellation);
+        var asked = PromptOf(0, request.Prompt.Turns!, model.Card!.Samples, request.Seeds[0], request.Sampling);
+        var outcome = await AskPromptGrain($"reply/{Guid.NewGuid():N}", asked with { Steering = request.Steering },
+            cancellation);
+        var ends = outcome.Completions.Select(sample => opening[0].End! with
         {
-            Index = index,
-            Turns = Asked(prompt),
-            PolicyHost = host,
-            PolicyModel = model.Id,
-            JudgeHost = host,
-            JudgeModel = model.JudgeId,
-            JudgeTemplates = model.JudgeTemplates,
-            Samples = samples,
-            Sampling = sampling,
-            Seed = seed,
-            Prior = Prior,
-            Scoring = new Scoring(Scorer.None) { Weights = probe },
-            Steering = ReplySteering.For(model.Card, model.Steering),
-            Stop = [.. model.Stop],
-            TournamentDoubt = model.TournamentDoubt,
-            Branch = BranchOf(sampling),
-        }, cancellation);
+            Finish = sample.Finish,
+            Ids = opening[0].End!.Ids with { Response = sample.Ids },
+            LogProb = sample.LogProbs.Sum(),
+        });
+        return new([.. ends.Select((end, i) => new ReplyPiece(i, outcome.Completions[i].Text, [], end))],
+            outcome.Bracket);
+    }
 
     /// <summary>Plays the tournament of a dialogue's whole samples, with the likelihood prior of the model's run.</summary>
     /// <param name="watch">Is shown the bracket now and then while it is played.</param>
@@ -200,6 +206,28 @@ internal sealed class ModelClient(IGrainFactory grains, SubmittedModel model, bo
 
     private IReadOnlyList<Turn> Asked(IReadOnlyList<Turn> prompt) => model.Card?.Task.Asked(prompt) ?? prompt;
 
+    // Its host and its judge's weights are set for each attempt.
+    private PromptRequest PromptOf(int index, IReadOnlyList<Turn> prompt, int samples, ulong seed,
+        SamplingOptions sampling) => new()
+        {
+            Index = index,
+            Turns = Asked(prompt),
+            PolicyHost = "",
+            PolicyModel = model.Id,
+            JudgeHost = "",
+            JudgeModel = model.JudgeId,
+            JudgeTemplates = model.JudgeTemplates,
+            Samples = samples,
+            Sampling = sampling,
+            Seed = seed,
+            Prior = Prior,
+            Steering = ReplySteering.For(model.Card, model.Steering),
+            Stop = [.. model.Stop],
+            TournamentDoubt = model.TournamentDoubt,
+            RewriteWithin = model.Rewrites() && model.Stop is [] ? model.Card!.RewriteWithin(sampling) : null,
+            Branch = BranchOf(sampling),
+        };
+
     // After self-play, free samples mostly repeat the greedy answer with its fault. Detours always differ from it.
     private double BranchOf(SamplingOptions sampling) =>
         sampling.GreedyFirst && model.Weights() is FaithfulnessScore ? 1 : 0;
@@ -215,14 +243,15 @@ internal sealed class ModelClient(IGrainFactory grains, SubmittedModel model, bo
         : await prior.Weigh([.. samples.Select(s => (s.Ids, s.LogProb))], asked => LogProbs(asked, cancellation));
 
     // The timeline gets the attempts that came to nothing. One that a later call has joined is not among them.
-    private async Task<PromptOutcome> AskPromptGrain(string key, Func<string, IJudgeWeights?, PromptRequest> request,
-        CancellationToken cancellation)
+    private async Task<PromptOutcome> AskPromptGrain(string key, PromptRequest request, CancellationToken cancellation)
     {
         var attempts = new ConcurrentQueue<(string Host, DateTimeOffset At)>();
         var outcome = await AskJudge((host, probe) =>
         {
             attempts.Enqueue((host, TimeProvider.System.GetUtcNow()));
-            return grains.GetGrain<IPromptGrain>(key).Play(request(host, probe), cancellation);
+            var scoring = new Scoring(Scorer.None) { Weights = probe };
+            var placed = request with { PolicyHost = host, JudgeHost = host, Scoring = scoring };
+            return grains.GetGrain<IPromptGrain>(key).Play(placed, cancellation);
         }, cancellation);
         if (outcome.Timeline is not [var first, ..] spans)
             return outcome;

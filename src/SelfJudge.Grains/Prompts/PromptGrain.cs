@@ -4,8 +4,6 @@ using Orleans.Concurrency;
 using Orleans.Serialization;
 using SelfJudge.Abstractions;
 using SelfJudge.Grains.Monitoring;
-using SelfJudge.Preferences.Randomness;
-using SelfJudge.Preferences.Recipes;
 using SelfJudge.Preferences.Sampling;
 using SelfJudge.Preferences.Statistics;
 using SelfJudge.Runs.Stages;
@@ -119,14 +117,22 @@ public sealed partial class PromptGrain(PromptGrainOptions options, Serializer s
         var began = time.GetUtcNow();
         var sampled = await Sample(request, cancellation);
         var sampling = new PromptSpan("Sampled", request.PolicyHost, began, time.GetUtcNow());
+        var rewriting = new PromptRewriting(GrainFactory, Key, request, time, cancellation);
+        sampled = await rewriting.Extend(sampled);
+        PromptSpan[] written = [sampling, .. rewriting.Rounds];
         var view = new PromptView(request.Training?.Step ?? 0, request.Index, request.Turns, sampled.Completions, null);
         _wait = PromptWait.Judge;
-        _latest = view with { Timeline = [sampling] };
+        _latest = view with { Timeline = written };
         Activity?.Count(job, GrainActivity.Made.Samples, sampled.Completions.Count);
         Activity?.Enter(Key, PromptPhase.Judging);
-        var feedback = new PromptFeedback(GrainFactory, Key, request, sampled, cancellation);
+        // Rows need different numbers of rounds to be rewritten, so none waits for the others.
+        var judged = request.Rewriter is null ? request : request with { Cohort = null };
+        var feedback = new PromptFeedback(GrainFactory, Key, judged, sampled, cancellation);
         var compared = await feedback.Get();
-        PromptSpan[] timeline = [sampling, .. feedback.Rounds ?? [new("Scored", request.JudgeHost, sampling.Ended, time.GetUtcNow())]];
+        if (request.Training is not null)
+            compared = compared with { Triplets = rewriting.WithGroups(compared.Triplets) };
+        var scoring = new PromptSpan("Scored", request.JudgeHost, written[^1].Ended, time.GetUtcNow());
+        PromptSpan[] timeline = [.. written, .. feedback.Rounds ?? [scoring]];
         _wait = PromptWait.Trainer;
         Activity?.Count(job, GrainActivity.Made.Prompts);
         Activity?.Count(job, GrainActivity.Made.Matches, compared.Verdicts.Count);
@@ -177,21 +183,11 @@ public sealed partial class PromptGrain(PromptGrainOptions options, Serializer s
     // Checks that samples are on-policy: it samples again if the policy version is too old. The trainer checks the versions once more.
     private async Task<SampleResponse> Sample(PromptRequest request, CancellationToken cancellation)
     {
-        var replica = GrainFactory.GetGrain<IPolicyReplicaGrain>(request.PolicyHost);
-        var seeds = Enumerable.Range(0, request.Samples).Select(i => Seeds.Derive(request.Seed, i)).ToArray();
         for (var attempt = 1; ; attempt++)
         {
             // A second attempt joins no cohort, because the other prompts of the batch may already have their samples.
-            var cohort = attempt > 1 ? null : request.Cohort?.For("sample");
-            var asked = new SampleRequest(request.PolicyModel, request.Turns, seeds, request.Sampling, cohort)
-            {
-                Branch = request.Branch,
-                Steering = request.Steering,
-                Stop = request.Stop,
-                // Graders are programs, which may well ask for thoughts, and get the whole text.
-                SeparatesThoughts = !request.JudgeReadsThoughts && GraderSum.Parse(request.JudgeModel) is null,
-            };
-            var sampled = await SamplingByDoubt.Sample(request, asked, some => replica.Sample(some, cancellation));
+            var asked = attempt > 1 ? request with { Cohort = null } : request;
+            var sampled = await SamplingByDoubt.Sample(GrainFactory, asked, cancellation);
             if (attempt == options.SampleAttempts || !IsStale(sampled.Completions, request))
                 return sampled;
             LogStale(this.GetPrimaryKeyString(), sampled.Completions.Min(c => c.PolicyVersion), request.Training!.PolicyVersion);

@@ -18,7 +18,7 @@ namespace SelfJudge.Grains.Replicas;
 
 /// <summary>Samples with its silo's model host. Calls interleave, so that the requests of many prompts reach the host together.</summary>
 [Reentrant, OnModelHost(byKey: true), Immovable, GrainType("policy-replica")]
-public sealed class PolicyReplicaGrain(IModelHost host) : Grain, IPolicyReplicaGrain
+public sealed class PolicyReplicaGrain(IModelHost host) : Grain, IPolicyReplicaGrain, IEncodingGrain
 {
     // Passing a token on costs about as much as drawing it from a small model. Beyond so many streams, each gathers its tokens a while.
     private const int FewStreams = 16;
@@ -94,6 +94,9 @@ public sealed class PolicyReplicaGrain(IModelHost host) : Grain, IPolicyReplicaG
         return new LogProbsResponse([.. sequences.Zip(logProbs, (s, p) => new ResponseLogProb(p, s.Response.Length, s.Prompt.Length))],
             host.DescriptionOf(request.Model).Config.MaxPositionEmbeddings);
     }
+
+    Task<int[]> IEncodingGrain.Encode(string model, IReadOnlyList<Turn> prompt, string answer) =>
+        Task.FromResult(host.EncoderOf(model).EncodeAnswered(prompt, answer).Response);
 
     private async Task<SampleResponse> SampleAsReplies(SampleRequest request, SampledAnswers? answers, string tokenizer,
         CancellationToken cancellation)

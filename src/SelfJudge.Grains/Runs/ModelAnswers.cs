@@ -7,6 +7,7 @@ using SelfJudge.Grains.Replicas;
 using SelfJudge.Grains.Training;
 using SelfJudge.Modeling.Checkpoints;
 using SelfJudge.Preferences.Judging;
+using SelfJudge.Preferences.Randomness;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Preferences.Sampling;
 using SelfJudge.Preferences.Tasks;
@@ -57,6 +58,27 @@ internal sealed class ModelAnswers(string runId, RunRequest request, Recipe reci
         };
         return (await grains.GetGrain<IPolicyReplicaGrain>(model.Host).Sample(request, cancellation)).Completions[0];
     }
+
+    /// <summary>Has a prompt grain answer a row of a task as it would in a batch, by its doubt.</summary>
+    public Task<PromptOutcome> Play(LoadedModel model, int index, IReadOnlyList<Turn> prompt,
+        CancellationToken cancellation) => grains.GetGrain<IPromptGrain>($"{_models}/{model.Host}/{index}").Play(new()
+        {
+            Revision = recipe.Revision,
+            Index = index,
+            Turns = prompt,
+            PolicyHost = model.Host,
+            PolicyModel = model.Id,
+            JudgeHost = model.Host,
+            JudgeModel = model.Id,
+            JudgeTemplates = recipe.Judge.Templates,
+            Scoring = new(Scorer.None) { Weights = card!.Judge },
+            Samples = card.Samples,
+            Sampling = recipe.Answering,
+            Seed = Seeds.Derive(Seeds.Derive(recipe.Seed, "submit"), index),
+            Branch = 1,
+            TournamentDoubt = card.TournamentDoubt,
+            RewriteWithin = int.MaxValue,
+        }, cancellation);
 
     /// <summary>The model on each host that can load it, beginning with the trainer's.</summary>
     public async Task<List<LoadedModel>> Load(string model)

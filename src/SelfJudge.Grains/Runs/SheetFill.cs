@@ -1,3 +1,4 @@
+using SelfJudge.Abstractions;
 using SelfJudge.Grains.Training;
 using SelfJudge.Preferences.Data.Tasks;
 using SelfJudge.Preferences.Recipes;
@@ -34,9 +35,16 @@ internal sealed class SheetFill(Recipe recipe, RunFolder folder, ExampleData dat
     private async Task<FilledRow> Answer(int index, LoadedModel model, CancellationToken cancellation)
     {
         var row = data.Rows[index];
-        var greedy = recipe.Answering with { Temperature = 0 };
-        var answer = await answers.Sample(model, row.Prompt, 0, greedy, cancellation);
-        // A model that a resumed run or another host loads has lost its count of updates.
-        return new(row, PlayedSample.Of(answer, null) with { PolicyVersion = 0 });
+        if (data.Card.Judge.Cells is null || recipe.HasGraders())
+        {
+            var greedy = recipe.Answering with { Temperature = 0 };
+            return new(row, Stored(await answers.Sample(model, row.Prompt, 0, greedy, cancellation)));
+        }
+        var outcome = await answers.Play(model, index, row.Prompt, cancellation);
+        var others = outcome.Completions.Where(sample => sample.Text != outcome.Champion.Text);
+        return new(row, Stored(outcome.Champion)) { Others = [.. others.Select(Stored)] };
     }
+
+    // A model that a resumed run or another host loads has lost its count of updates.
+    private static PlayedSample Stored(Completion answer) => PlayedSample.Of(answer, null) with { PolicyVersion = 0 };
 }

@@ -66,6 +66,7 @@ internal sealed class StepPrompts(string runId, Recipe recipe, StageRecipe stage
             Revision = recipe.Revision,
             Branch = stage.Branch,
             Steering = scoring.Steering,
+            RewriteWithin = int.MaxValue,
             JudgeReadsThoughts = recipe.JudgeReadsThoughts(),
             JudgeIsReference = scoring.Scorer == Scorer.Grades && stage.Spec.LearnsPreferences && stage.HasReference
                 && JudgeOn(host) == host.Initial,

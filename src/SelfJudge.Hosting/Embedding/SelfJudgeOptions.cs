@@ -11,7 +11,14 @@ namespace SelfJudge.Hosting;
 public sealed class SelfJudgeOptions
 {
     /// <summary>The size of the tournament behind each answer. With 1 there is none, and answers stream token by token.</summary>
-    public int Samples { get; set; } = 1;
+    /// <remarks>If it is not set, a model that can rewrite a faulty answer does so.</remarks>
+    public int Samples
+    {
+        get => NamedSamples ?? 1;
+        set => NamedSamples = value;
+    }
+
+    internal int? NamedSamples { get; private set; }
 
     /// <summary>A PEFT adapter folder to load on top of the model.</summary>
     public string? Adapter { get; set; }

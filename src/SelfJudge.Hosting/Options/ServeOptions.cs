@@ -14,7 +14,14 @@ public sealed record ServedModel(string Name, string Model)
     public double? Strength { get; init; }
 
     /// <summary>The size of the tournament behind each chat answer, unless a request gives another.</summary>
-    public int Samples { get; init; } = 1;
+    /// <remarks>If it is not set, a model that can rewrite a faulty answer does so.</remarks>
+    public int Samples
+    {
+        get => NamedSamples ?? 1;
+        init => NamedSamples = value;
+    }
+
+    internal int? NamedSamples { get; init; }
 
     /// <summary>The name or file of a dialogue template; null is the model's own.</summary>
     public string? Template { get; init; }

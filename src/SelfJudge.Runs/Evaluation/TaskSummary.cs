@@ -72,6 +72,8 @@ internal sealed class TaskSummary(Recipe recipe, ExampleData data, PairedScores 
             return $"Your grader scored both answers in only {scores.Count} of {scores.Rows.Count} rows.";
         if (scores.Measure != Measure.Likeness || !scores.AreEnough)
             return "";
+        if (data.Card.Judge.Rewrites)
+            return "These are first answers, before any is rewritten. No figure here shows that they are right.";
         return 2 * models[1].Faultless < scores.Count
             ? "Most answers still seem to have faults, so do not use them unread."
             : "No figure here shows that answers are right: read some.";
@@ -83,7 +85,7 @@ internal sealed class TaskSummary(Recipe recipe, ExampleData data, PairedScores 
             .FaultsOf(row.Prompt[^1].Content, answer(row).JudgedText(), answer(row).Finish == FinishReason.Length));
         var broken = scores.Rows.Where((row, i) => Degeneration.Loops(answer(row).JudgedText())
             || faults[i].Exists(fault => fault.Kind is FaultKind.Copied or FaultKind.CutOff));
-        var faultless = faults.Count(all => !all.Exists(fault => fault.IsLikely && fault.Kind != FaultKind.Phrasing));
+        var faultless = faults.Count(all => !all.Exists(fault => fault.IsSerious));
         var score = scores.Measure == Measure.Accuracy ? Estimate.OfShare(own.Average(), own.Count)
             : Estimate.OfFew(own);
         return new(model, score, recipe.ChecksFaithfulness ? faultless : null, broken.Count());

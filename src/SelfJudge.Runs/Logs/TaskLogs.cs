@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using SelfJudge.Preferences.Data;
 using SelfJudge.Preferences.Data.Tasks;
 using SelfJudge.Preferences.Evaluation;
@@ -10,7 +11,12 @@ namespace SelfJudge.Runs.Logs;
 
 /// <summary>A row of a run's sheet.</summary>
 /// <param name="Answer">Null if the row had one already, or has no record.</param>
-internal sealed record FilledRow(PromptRow Row, PlayedSample? Answer = null);
+internal sealed record FilledRow(PromptRow Row, PlayedSample? Answer = null)
+{
+    /// <summary>The answers that it has beaten; null if the run plays no tournaments for its sheet.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public List<PlayedSample>? Others { get; init; }
+}
 
 /// <summary>The files in which a run keeps its examples and its sheet, so that the user may change theirs.</summary>
 internal static class TaskLogs

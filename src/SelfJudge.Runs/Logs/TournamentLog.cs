@@ -37,10 +37,11 @@ internal sealed record TournamentRow(long RunStep, string Stage, int Step, int P
     {
         var shown = sent.Shown!;
         int PlaceOf(Completion sample) => shown.Completions.TakeWhile(other => other.Seed != sample.Seed).Count();
+        var ofRow = sent.Triplets.Where(triplet => PlaceOf(triplet.Chosen) < shown.Completions.Count);
         var judged = shown.Timeline is [.., var last] ? last.Ended : update.Began;
         return new(step.RunStep, sent.Stage, sent.Step, sent.PromptIndex, TurnColumns.Of(prompt),
             [.. shown.Completions.Select((sample, i) => PlayedSample.Of(sample, shown.Scores?[i]))], shown.Bracket,
-            [.. sent.Triplets.Select(triplet => new SentTriplet(PlaceOf(triplet.Chosen), PlaceOf(triplet.Rejected),
+            [.. ofRow.Select(triplet => new SentTriplet(PlaceOf(triplet.Chosen), PlaceOf(triplet.Rejected),
                 learned.Triplets.Contains(triplet)))],
             [.. shown.Timeline ?? [], new("Delivered to the trainer", "", judged, update.Began), update],
             (long)step.Values["policy/version"]);

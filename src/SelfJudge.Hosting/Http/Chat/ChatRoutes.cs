@@ -28,9 +28,12 @@ internal static class ChatRoutes
         ReplyRequest Asking(int count, int part) =>
             setup.Prepare(request.Asking(model, setup.Prompt, count, maxTokens, part)) with { Alternatives = request.Alternatives() };
 
-        if (samples > 1 || request.SelfJudge?.Bracket == true)
+        var rewrites = (named ?? request.SelfJudge?.Samples) is null && model.Rewrites(Asking(1, 0));
+        if (rewrites || samples > 1 || request.SelfJudge?.Bracket == true)
         {
-            var contests = await Task.WhenAll(Enumerable.Range(0, choices).Select(i => model.Best(Asking(samples, i), call.Cancellation)));
+            var requests = Enumerable.Range(0, choices).Select(i => Asking(samples, i));
+            var contests = await Task.WhenAll(requests.Select(asked =>
+                rewrites ? model.Rewritten(asked, call.Cancellation) : model.Best(asked, call.Cancellation)));
             var champions = contests.Select((best, i) => best.Champion with { Sample = i });
             await Write(call, request, setup, champions.ToAsyncEnumerable(), contests);
         }

@@ -37,7 +37,8 @@ internal sealed class ResponseRoutes(ApiCall call, ResponseRequest request)
         };
         var setup = formatted.SetUp(request.Turns(), model.Format);
         var asked = setup.Prepare(formatted.Asking(model, setup.Prompt, named ?? usual, maxTokens));
-        var best = asked.Seeds.Count > 1 ? await model.Best(asked, call.Cancellation) : null;
+        var best = named is null && model.Rewrites(asked) ? await model.Rewritten(asked, call.Cancellation)
+            : asked.Seeds.Count > 1 ? await model.Best(asked, call.Cancellation) : null;
         var parser = setup.NewParser();
         ReplyPiece? last = null;
         await foreach (var piece in best is null ? model.Stream(asked, call.Cancellation) : new[] { best.Champion }.ToAsyncEnumerable())

@@ -15,7 +15,7 @@ namespace SelfJudge.Hosting;
 internal static class NewBatchRoute
 {
     private const long LongestFile = 1L << 30;
-    private const int MostTokens = 1 << 20;
+    private const int MostTokens = 1 << 20, UsualSamples = 8;
 
     /// <summary>
     /// The models that a page may name: those that the silo serves and, on the user's own cluster, those of the user's earlier batches.
@@ -48,18 +48,21 @@ internal static class NewBatchRoute
     }
 
     private static async Task<IResult> Submit(HttpContext http, RunCatalog catalog, TimeProvider time, string model = "",
-        int samples = 8, int? tokens = null, string name = "prompts", string column = "")
+        int? samples = null, int? tokens = null, string name = "prompts", string column = "")
     {
         var allowed = (await AllowedModels(http.RequestServices)).Find(known => known.Name == model)?.Model
             ?? throw new ForbiddenException($"the operator has not allowed the model '{model}': --serve NAME=MODEL allows one");
         CheckSizes(samples, tokens);
+        var rewrites = samples is null && allowed.ByDoubt().Rewrites();
+        allowed = rewrites ? allowed.ByDoubt() : allowed with { TournamentDoubt = null };
+        samples ??= rewrites ? allowed.Card!.Samples : UsualSamples;
         allowed = new JudgeChoice().AppliedTo(allowed, isNeeded: samples > 1) with
         {
             Sampling = allowed.Sampling with { MaxNewTokens = tokens ?? allowed.Sampling.MaxNewTokens },
         };
         using var prompts = await Receive(http, name, column);
         prompts.Taught = allowed.Card?.Task;
-        var plan = BatchPlan.Of(new BatchModel(model, allowed, samples)) with { Seed = 1 };
+        var plan = BatchPlan.Of(new BatchModel(model, allowed, samples.Value)) with { Seed = 1 };
         var id = await catalog.Grains!.StartBatch(prompts, prompts.Check(() => allowed), plan, FileRoutes.OwnerOf(http),
             time.GetUtcNow(), http.RequestAborted);
         return Results.Accepted($"/batches/{id}", new { batch = id });

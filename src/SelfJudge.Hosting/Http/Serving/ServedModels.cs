@@ -82,7 +82,7 @@ internal sealed class ServedModels : IDisposable
     public BatchModel Resolve(string name, string path)
     {
         var usual = Options.Models.FirstOrDefault(served => served.Name == name) ?? new(name, path);
-        var other = new ServedModel(name, path) { Samples = usual.Samples, Graders = usual.Graders };
+        var other = new ServedModel(name, path) { NamedSamples = usual.NamedSamples, Graders = usual.Graders };
         return IsName(name) ? Resolve(usual.Model == path ? usual : other) : throw BadName(name);
     }
 
@@ -171,6 +171,7 @@ internal sealed class ServedModels : IDisposable
         var model = NamedModel.Resolve(served.Model, served.Template, served.JudgeTemplate, served.Adapter, null).Uncut()
             .Thinking(served.Thinking).AtStrength(served.Strength).GradedBy(served.Graders);
         model = served.Judge.AppliedTo(model, isNeeded: served.Samples > 1);
+        model = served.NamedSamples is null ? model.ByDoubt() : model;
         var run = RunNames.TryFind(served.Model);
         var source = (run?.Path ?? served.Model) is var path && Path.Exists(path) ? RunId.RealPath(path) : path;
         var line = run is null ? null : Lineage.Find(run);
