@@ -38,6 +38,11 @@ internal sealed class AlignCommand
         AllowMultipleArgumentsPerToken = true,
     };
 
+    private readonly Option<bool> _wholeTexts = new("--whole-texts")
+    {
+        Description = "With --fill, also learn the words that the rows do not give, as for replies or translations.",
+    };
+
     private readonly Option<string?> _system = new("--system")
     {
         Description = "With examples, the system message. The default is the one that all of them have.",
@@ -82,7 +87,7 @@ internal sealed class AlignCommand
             + "control, and keep the better model.")
         {
             own._model, own._data, own._prompts, own._time, own._form.Option, own._columns, own._recipe, own._settings, own._print,
-            own._output, own._detach, own._topLayers, own._fill, own._from, own._system,
+            own._output, own._detach, own._topLayers, own._fill, own._from, own._wholeTexts, own._system,
         };
         own._feedback.AddTo(command);
         command.Add(ThinkingOption.Create());
@@ -127,6 +132,7 @@ internal sealed class AlignCommand
             Data = parse.GetValue(_data) ?? [],
             Fill = parse.GetValue(_fill),
             From = parse.GetValue(_from) ?? [],
+            WholeTexts = parse.GetValue(_wholeTexts),
             System = parse.GetValue(_system),
             Prompts = parse.GetValue(_prompts),
             Columns = parse.GetValue(_columns),

@@ -16,6 +16,9 @@ public sealed record AlignOptions
     /// <summary>The column of a sheet that the model is to write. Filled rows are its examples.</summary>
     public string? Fill { get; init; }
 
+    /// <summary>Whether examples are learned whole even if they say much that their rows do not give.</summary>
+    public bool WholeTexts { get; init; }
+
     /// <summary>The columns that it writes from. The default is all others but ids.</summary>
     public IReadOnlyList<string> From { get; init; } = [];
 

@@ -53,6 +53,7 @@ internal sealed class CorrectionPlanner(Continuation earlier, AlignOptions optio
             { System: { } system } when system != task.System => "--system",
             { Columns: not null } when task.Fill is not null => "--columns",
             { From: [_, ..] } => "--from",
+            { WholeTexts: true } when task.Unsupported != UnsupportedText.Learn => "--whole-texts",
             { Graders: [_, ..] } => "--grader",
             { TopLayers: true } => "--top-layers",
             _ => TaskPlanner.OptionOfPreferences(options),

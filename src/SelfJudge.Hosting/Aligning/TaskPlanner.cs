@@ -35,11 +35,16 @@ internal sealed class TaskPlanner(AlignOptions options, RecipeOverrides settings
             Notes.Tell($"found: {found}");
         TaskColumns.CheckCount(files[0], data.Examples.DistinctBy(example => example.Key).Count());
         draft = ForExamples(RunRecipe.Resolve(draft, isPlan: false), data.Examples);
-        draft = WithStages(WithRewriting(draft, data.Learned), data);
+        var learned = ExampleSets.Distinct(data.Learned);
+        var grounding = Rules.ReadsCells && draft.Task!.Answers == AnswerKind.Text
+            ? new TaskGrounding(draft.Task, learned) : null;
+        draft = WithJudge(draft, ExampleSets.Distinct(data.Examples), grounding);
+        draft = WithStages(WithRewriting(draft, TaskJudge.Trimmed(draft.Task!, learned, learned)), data);
         var recipe = RunRecipe.Resolve(RecipeFile.With(draft, "align", settings), isPlan: false);
         AdapterLayers.Check(recipe);
         data = TaskFit.Read(recipe, rows);
         Announce(recipe, data, leftOut);
+        grounding?.Announce(recipe.Task!, learned, files[0]);
         return new(recipe, data);
     }
 
@@ -89,17 +94,27 @@ internal sealed class TaskPlanner(AlignOptions options, RecipeOverrides settings
         var distinct = ExampleSets.Distinct(examples);
         var kind = settings.Has("task.answers") ? recipe.Task!.Answers
             : AnswerShapes.KindOf(distinct.ConvertAll(example => example.Answer));
-        var isChecked = settings.Has("judge.form") ? recipe.ChecksFaithfulness
-            : kind == AnswerKind.Text && TaskJudge.Suits(recipe, distinct);
         var systems = examples.Select(e => e.Prompt[0] is { Role: Role.System } first ? first.Content : null);
         var common = systems.Distinct().ToList() is [var only] ? only : null;
         var tokens = TaskFit.TokensFor(recipe, examples);
         return recipe with
         {
             Task = recipe.Task! with { Answers = kind, System = recipe.Task.System ?? common },
-            Judge = recipe.Judge with { Form = isChecked ? JudgeForm.Faithfulness : null },
             Sampling = new(Temperature: 0.7, TopP: 1, TopK: 40, MaxNewTokens: tokens) { GreedyFirst = true },
         };
+    }
+
+    private Recipe WithJudge(Recipe recipe, List<TaskExample> examples, TaskGrounding? grounding)
+    {
+        var task = recipe.Task!;
+        if (grounding is not null && !options.WholeTexts && !settings.Has("task.unsupported"))
+            task = task with { Unsupported = grounding.Choose(recipe) };
+        var isGrounded = grounding?.IsMuchOutside != true || task.Unsupported == UnsupportedText.Drop;
+        var isChecked = settings.Has("judge.form") ? recipe.ChecksFaithfulness
+            : task.Answers == AnswerKind.Text && isGrounded
+                && TaskJudge.Suits(recipe, TaskJudge.Trimmed(task, examples, examples));
+        var judge = recipe.Judge with { Form = isChecked ? JudgeForm.Faithfulness : null };
+        return recipe with { Task = task, Judge = judge };
     }
 
     private Recipe WithRewriting(Recipe recipe, List<TaskExample> learned)
@@ -171,6 +186,6 @@ internal sealed class TaskPlanner(AlignOptions options, RecipeOverrides settings
             Notes.Tell("note: too few examples can be cut into sentences, so a faulty answer is not written again");
     }
 
-    private static string Shortened(string text) =>
+    public static string Shortened(string text) =>
         text.Length > ShownCharacters ? $"{text[..ShownCharacters]}…" : text;
 }

@@ -20,6 +20,9 @@ internal static class TaskChecks
         yield return (task.Fill is null || task.From.Count > 0, "task.from", "name the columns of the record");
         yield return (!task.From.Contains(task.Fill, TaskRecipe.Columns), "task.from",
             $"leave out {task.Fill}, which the model is to write");
+        yield return (!task.Rewrite || recipe.Rules.ReadsCells, "task.rewrite", "needs revision 7");
+        yield return (task.Unsupported == UnsupportedText.Learn || task.Fill is not null, "task.unsupported",
+            "goes with task.fill");
         yield return (recipe.Evaluation is null, "evaluation", "a task is measured on task.held_out: leave this out");
         yield return (recipe.Judge.Form is null || recipe.ChecksFaithfulness, "judge.form",
             "a task is judged by faithfulness or by a grader");

@@ -19,6 +19,9 @@ internal sealed record Review(int Doubt, string? Check, string[] Columns)
 {
     public const int WorthChecking = 50;
 
+    /// <summary>What summaries say in place of a number of rows to check.</summary>
+    public const string Unchecked = "no facts were checked, so read every answer";
+
     // What gives a doubt of 50: a judge's cost, or the nats of a whole answer, or those of each token of a free text.
     private const double DoubtfulCost = 7, DoubtfulNats = 0.25, DoubtfulNatsOfToken = 1;
     private const double OddsOfAlarm = 9;
@@ -69,6 +72,9 @@ internal sealed record Review(int Doubt, string? Check, string[] Columns)
         if (card.Judge.Cells is { } cells)
             foreach (var cell in cells.Format.Read(answer.Input).Where(cell => !cells.Columns.ContainsKey(cell.Column)))
                 yield return cell.Column == "" ? "the input is no row" : $"no example shows how to say {cell.Column}";
+        if (!card.Judge.ChecksFacts && card.Grounding is { } grounding)
+            foreach (var phrase in grounding.Unsupported(new(card.Task.Format.Read(answer.Input), answer.Text)).Take(1))
+                yield return $"not in the row: “{phrase}”";
         if (answer.IsInputCut)
             yield return "the input was too long";
         if (answer.IsCutOff)

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using SelfJudge.Preferences.Faithfulness;
+using SelfJudge.Preferences.Rewriting;
 using SelfJudge.Preferences.Sampling;
 using SelfJudge.Preferences.Serialization;
 
@@ -29,6 +30,10 @@ internal sealed record TaskCard(TaskRecipe Task, SamplingOptions Sampling, Faith
     /// <summary>Some of the examples, from which a host drafts answers. They change only its speed.</summary>
     public IReadOnlyList<DraftExample> Examples { get; init; } = [];
 
+    /// <summary>Finds what an answer adds to its row; null unless the examples add much to theirs.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public Grounding? Grounding { get; init; }
+
     /// <exception cref="JsonException">The text is no card.</exception>
     public static TaskCard FromJson(string json) =>
         JsonSerializer.Deserialize<TaskCard>(json, Json) ?? throw new JsonException("it is empty");
@@ -36,6 +41,16 @@ internal sealed record TaskCard(TaskRecipe Task, SamplingOptions Sampling, Faith
     /// <summary>A rewritten text may be longer than any sample, unless a user has asked for another limit.</summary>
     public int RewriteWithin(SamplingOptions asked) =>
         asked.MaxNewTokens == Sampling.MaxNewTokens ? int.MaxValue : asked.MaxNewTokens;
+
+    /// <summary>Whether it writes texts whose facts no judge compares with their rows.</summary>
+    public bool LeavesFactsUnchecked()
+    {
+        if (Judge.Habits is null || Examples.Count == 0)
+            return Task.Answers == AnswerKind.Text && !Judge.ChecksFacts;
+        // Revision 6 also gave its judge to examples that say far more than their rows.
+        var texts = Examples.Select(example => new RowText(Task.Format.Read(example.Input), example.Answer)).ToList();
+        return Grounding.Fit(texts).ShareOutside(texts) >= Grounding.MuchOutside;
+    }
 
     public string ToJson() => JsonSerializer.Serialize(this, Json);
 }

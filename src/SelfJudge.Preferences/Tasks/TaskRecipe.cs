@@ -23,6 +23,19 @@ public enum AnswerKind
     Value,
 }
 
+/// <summary>What a task does with the parts of its examples that their rows do not give.</summary>
+public enum UnsupportedText
+{
+    /// <summary>They are learned, as the words of a reply or a translation must be.</summary>
+    Learn,
+
+    /// <summary>They are learned, and an answer with such a part gets a note.</summary>
+    Mark,
+
+    /// <summary>They are left out of what is learned.</summary>
+    Drop,
+}
+
 /// <summary>A job that a run learns from examples.</summary>
 public sealed record TaskRecipe
 {
@@ -50,6 +63,10 @@ public sealed record TaskRecipe
 
     [Setting("Also learn the examples' single sentences, and write a faulty answer again sentence by sentence.")]
     public bool Rewrite { get; init; }
+
+    [Setting("What to do with the parts of examples that their rows do not give: learn them, learn them and mark them "
+        + "in answers, or drop them.")]
+    public UnsupportedText Unsupported { get; init; }
 
     internal RecordFormat Format => new(From);
 

@@ -39,6 +39,32 @@ public sealed class TaskPlannerTests : IDisposable
         Assert.Equal(["note"], recipe.Task!.From);
     }
 
+    [Theory]
+    [InlineData("The {0} is a {1} stool.", false, UnsupportedText.Drop, "after: The B")]
+    [InlineData("Sit down, it is {1}.", false, UnsupportedText.Mark, "Too little remains")]
+    [InlineData("The {0} is a {1} stool.", true, UnsupportedText.Learn, "learned whole")]
+    public async Task Texts_that_say_more_than_their_rows_are_quoted_and_dealt_with(string opening, bool areWhole,
+        UnsupportedText way, string told)
+    {
+        string[] colours = ["red", "blue", "green"];
+        var sheet = _folder.Write("a.csv", "name,colour,text", 26, n => $"Bo{(char)('a' + n)},{colours[n % 3]},\""
+            + string.Format(null, opening, $"Bo{(char)('a' + n)}", colours[n % 3]) + $" It bears {n + 50} kg.\"");
+        var recipe = await _folder.Plan(PlanFolder.Llama with { Data = [sheet], Fill = "text", WholeTexts = areWhole });
+        var isTrimmed = way == UnsupportedText.Drop;
+        Assert.Equal((way, isTrimmed), (recipe.Task!.Unsupported, recipe.ChecksFaithfulness));
+        Assert.All(new ExampleData(recipe).Answers, answer => Assert.NotEqual(isTrimmed, answer.Chosen.Contains("kg")));
+        Assert.Matches($@"% of the examples' words, such as “It bears \d+ kg” and “[\s\S]*{told}",
+            string.Concat(_folder.Said));
+    }
+
+    [Fact]
+    public async Task The_plants_are_rewritten_and_get_no_warning()
+    {
+        var recipe = await _folder.Plan(PlanFolder.Llama with { Data = [PlanFolder.Plants], Fill = "label" });
+        Assert.True(recipe.Task!.Rewrite);
+        Assert.DoesNotMatch("warning|invent", string.Concat(_folder.Said));
+    }
+
     [Fact]
     public async Task Corrections_that_do_not_fit_the_memory_are_refused()
     {

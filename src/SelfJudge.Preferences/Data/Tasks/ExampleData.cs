@@ -1,6 +1,7 @@
 using SelfJudge.Preferences.Faithfulness;
 using SelfJudge.Preferences.Randomness;
 using SelfJudge.Preferences.Recipes;
+using SelfJudge.Preferences.Rewriting;
 using SelfJudge.Preferences.Tasks;
 using SelfJudge.Preferences.Templates;
 
@@ -102,13 +103,18 @@ internal sealed class ExampleData : TrainingData
 
     public static TaskCard CardOf(Recipe recipe, List<TaskExample> examples)
     {
-        var learned = examples.FindAll(example => !example.IsHeldOut);
+        var whole = examples.FindAll(example => !example.IsHeldOut);
+        // Copies of a row would make its wording look usual.
+        whole = recipe.Rules.ReadsCells ? ExampleSets.Distinct(whole) : whole;
+        var learned = TaskJudge.Trimmed(recipe.Task!, whole, whole);
         var kind = recipe.Task!.Answers;
         return new(recipe.Task, recipe.Answering, TaskJudge.Fit(recipe, learned),
             kind == AnswerKind.Label ? [.. examples.Select(example => example.Answer).Distinct()] : null,
             kind == AnswerKind.Json ? AnswerShapes.SchemaOf(learned.Select(example => example.Answer)) : null,
             FamiliarInputs.Fit(examples.Select(example => example.Prompt[^1].Content), recipe.Task.Format))
         {
+            Grounding = recipe.Task.Unsupported == UnsupportedText.Learn ? null
+                : Grounding.Fit(TaskJudge.RowsOf(recipe.Task.Format, whole)),
             Examples =
                 [.. learned.TakeLast(MostForDrafts).Select(e => new DraftExample(e.Prompt[^1].Content, e.Answer))],
         };
@@ -122,11 +128,16 @@ internal sealed class ExampleData : TrainingData
 
     private List<TaskExample> Taught()
     {
-        if (Added is null)
-            return [.. Learned, .. TaskJudge.Variations(Card.Judge, Learned, this, _recipe.Seed)];
-        var earlier = Learned[..^Added.Count];
+        var some = Added is null ? Learned : [.. Added, .. Repeated(Added.Count)];
+        var own = TaskJudge.Trimmed(_recipe.Task!, ExampleSets.Distinct(Learned), some);
+        return Added is null ? [.. own, .. TaskJudge.Variations(Card.Judge, own, this, _recipe.Seed)] : own;
+    }
+
+    private IEnumerable<TaskExample> Repeated(int added)
+    {
+        var earlier = Learned[..^added];
         new CounterRandom(Seeds.Derive(_recipe.Seed, "repeated")).Shuffle(earlier);
         var repeated = _recipe.Stages[0].Spec.IsRollout ? RepeatedInSelfPlay : RepeatedInSft;
-        return [.. Added, .. earlier.Take(Math.Max(repeated, Added.Count))];
+        return earlier.Take(Math.Max(repeated, added));
     }
 }

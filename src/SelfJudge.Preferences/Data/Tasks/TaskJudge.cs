@@ -3,6 +3,7 @@ using SelfJudge.Preferences.Randomness;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Preferences.Records;
 using SelfJudge.Preferences.Rewriting;
+using SelfJudge.Preferences.Tasks;
 
 namespace SelfJudge.Preferences.Data.Tasks;
 
@@ -20,7 +21,7 @@ internal static class TaskJudge
         var judge = FaithfulnessScore.Fit(weights, FormatOf(recipe), learned.Select(e => e.ToDescription()));
         if (!recipe.Task!.Rewrite || judge.Cells is not { } cells)
             return judge;
-        var patterns = ExampleSentences.PatternsOf(cells, RowsOf(cells, learned));
+        var patterns = ExampleSentences.PatternsOf(cells, RowsOf(cells.Format, learned));
         return judge with { Cells = cells with { Sentences = patterns } };
     }
 
@@ -35,13 +36,31 @@ internal static class TaskJudge
             .Select(n => data.Prompt(n)).ExceptBy(data.HeldOutPrompts.Select(ExampleData.KeyOf), ExampleData.KeyOf)
             .Select(prompt => cells.Format.Read(prompt[^1].Content));
         var usual = learned[0].Prompt;
-        return from text in Curriculum.Of(cells, RowsOf(cells, learned), rows, Seeds.Derive(seed, "variations"))
+        var examples = RowsOf(cells.Format, learned);
+        return from text in Curriculum.Of(cells, examples, rows, Seeds.Derive(seed, "variations"))
                let record = usual[^1] with { Content = cells.Format.Write(text.Cells) }
                select new TaskExample([.. usual.SkipLast(1), record], text.Text, Place: "", Row: null);
     }
 
-    private static RecordFormat? FormatOf(Recipe recipe) => recipe.Rules.ReadsCells ? recipe.Task!.Format : null;
+    /// <summary>Some of the learned examples as the model is to write them.</summary>
+    /// <exception cref="DataException">Nothing is left of them.</exception>
+    public static List<TaskExample> Trimmed(TaskRecipe task, List<TaskExample> learned, List<TaskExample> some)
+    {
+        if (task.Unsupported != UnsupportedText.Drop)
+            return some;
+        var trimmer = new Trimmer(RowsOf(task.Format, learned));
+        // Whoever has reviewed an answer had only its row in view.
+        List<TaskExample> kept = [.. from example in some
+                                     let text = example.Author != Authorship.Written ? example.Answer
+                                         : trimmer.Trim(example.ToDescription().In(task.Format))
+                                     where text is not null
+                                     select example with { Answer = text }];
+        return kept.Count > 0 ? kept : throw new DataException("task.unsupported: no example has a sentence that its "
+            + "row gives: write some from their rows alone, or set this key to mark");
+    }
 
-    private static List<RowText> RowsOf(CellHabits cells, List<TaskExample> examples) =>
-        [.. examples.TakeLast(FaithfulnessScore.MostExamples).Select(e => e.ToDescription().In(cells.Format))];
+    public static List<RowText> RowsOf(RecordFormat format, List<TaskExample> examples) =>
+        [.. examples.TakeLast(FaithfulnessScore.MostExamples).Select(example => example.ToDescription().In(format))];
+
+    private static RecordFormat? FormatOf(Recipe recipe) => recipe.Rules.ReadsCells ? recipe.Task!.Format : null;
 }
