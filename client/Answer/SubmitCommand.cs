@@ -97,10 +97,10 @@ internal sealed class SubmitCommand
         var resolved = new Lazy<SubmittedModel>(() => ModelOf(parse, graders));
         // A task's model knows the columns. Any other model is fetched only for a file that can be read.
         if (NamedModel.HasTask(parse.GetValue(_model)))
-            prompts.Taught = resolved.Value.Card?.Task;
+            prompts.Taught = resolved.Value.Taught();
         prompts.Check(() => resolved.Value);
         var model = resolved.Value;
-        prompts.Taught ??= model.Card?.Task;
+        prompts.Taught ??= model.Taught();
         var rows = prompts.Read(model).ToList();
         GraderSet.CheckRows(graders, BatchPrompt.Asked(rows));
         var submission = new Submission(rows.ConvertAll(row => row.ToTurns()), model, model.Sampling,
@@ -122,7 +122,7 @@ internal sealed class SubmitCommand
         var graders = _graders.ResolveForRequests(parse, cluster);
         var model = ModelOf(parse, graders);
         using var prompts = await PromptFile.Open(parse.GetValue(_prompts)!, parse.GetValue(_columns), cancellation);
-        prompts.Taught = model.Card?.Task;
+        prompts.Taught = model.Taught();
         var count = prompts.Check(() => model);
         GraderSet.CheckRows(graders, BatchPrompt.Asked(prompts.Read(model)));
         var name = NamedModel.ShortName(parse.GetValue(_model) ?? NamedModel.NewestRun());

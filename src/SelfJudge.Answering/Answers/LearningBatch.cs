@@ -87,7 +87,7 @@ internal sealed class LearningBatch(RunFolder folder, Recipe recipe) : IResultSo
         // Only its template and length are used, so the earlier run need not have its weights yet.
         var model = new SubmittedModel(folder.Name, RunModels.Chain("", next, folder, null), [], sampling)
             .GradedBy(next.Judge.Graders);
-        prompts.Taught = next.Task;
+        prompts.Taught = next.Task?.Under(next.Rules);
         prompts.Check(() => model);
         var rows = prompts.Read(model);
         GraderSet.CheckRows(next.Judge.Graders.IntersectBy(next.TrainingGraders(), g => g.Name), BatchPrompt.Asked(rows));

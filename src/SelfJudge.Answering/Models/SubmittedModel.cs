@@ -9,6 +9,7 @@ using SelfJudge.Preferences.Judging;
 using SelfJudge.Preferences.Probes;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Preferences.Sampling;
+using SelfJudge.Preferences.Settings;
 using SelfJudge.Preferences.Tasks;
 using SelfJudge.Preferences.Templates;
 using SelfJudge.Runs.Graders;
@@ -65,6 +66,9 @@ internal sealed record SubmittedModel(string Name, IReadOnlyList<ModelReference>
 
     /// <summary>Whether its task's judge gives way to templates that its user has asked for.</summary>
     public bool PrefersTemplates { get; init; }
+
+    /// <summary>Its task, by the rules of the run that taught it.</summary>
+    public TaskRecipe? Taught() => Card?.Task.Under(new(Chain[0].Revision ?? Revisions.Latest));
 
     /// <summary>What judges on top of it; null if graders or its templates do.</summary>
     public IJudgeWeights? Weights() =>

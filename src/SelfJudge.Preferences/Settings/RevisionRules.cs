@@ -107,5 +107,11 @@ internal readonly record struct RevisionRules(int Number)
     /// <summary>A new task, like a continued one, learns no other answer to an input that has a correction.</summary>
     public bool BeginsWithCorrections => Number >= Revisions.Seventh;
 
+    /// <summary>Totals, remarks and further header rows are no data, and merged cells count for each row.</summary>
+    public bool ReadsSheetStructure => Number >= Revisions.Seventh;
+
+    /// <summary>A named column of single answers may hold any JSON value.</summary>
+    public bool ReadsNamedJsonAnswers => Number >= Revisions.Seventh;
+
     public bool IsEarlierThan(RevisionRules other) => Number < other.Number;
 }

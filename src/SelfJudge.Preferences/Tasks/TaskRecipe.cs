@@ -44,12 +44,18 @@ public sealed record TaskRecipe
     [Setting("The share of the examples on which the run checks itself, up to 200.", AtLeast = 0, AtMost = 0.5)]
     public double HeldOut { get; init; } = 0.2;
 
+    /// <summary>It is no key: <see cref="Under"/> sets it for the readers of rows.</summary>
+    internal bool IgnoresSheetStructure { get; private init; }
+
     /// <summary>Columns match whatever their case.</summary>
     internal static StringComparer Columns => StringComparer.OrdinalIgnoreCase;
 
     /// <summary>A row's own spelling of a column; null if it lacks it.</summary>
     internal static string? NameIn(IReadOnlyCollection<string> columns, string column) =>
         columns.Contains(column) ? column : columns.FirstOrDefault(name => Columns.Equals(name, column));
+
+    /// <summary>The task as a run of these rules reads its files.</summary>
+    internal TaskRecipe Under(RevisionRules rules) => this with { IgnoresSheetStructure = !rules.ReadsSheetStructure };
 
     /// <summary>A row as the model sees it. A single column needs no name.</summary>
     internal string RecordOf(RowCells row) => From is [var only] ? row[only]

@@ -58,7 +58,7 @@ internal static class NewBatchRoute
             Sampling = allowed.Sampling with { MaxNewTokens = tokens ?? allowed.Sampling.MaxNewTokens },
         };
         using var prompts = await Receive(http, name, column);
-        prompts.Taught = allowed.Card?.Task;
+        prompts.Taught = allowed.Taught();
         var plan = BatchPlan.Of(new BatchModel(model, allowed, samples)) with { Seed = 1 };
         var id = await catalog.Grains!.StartBatch(prompts, prompts.Check(() => allowed), plan, FileRoutes.OwnerOf(http),
             time.GetUtcNow(), http.RequestAborted);

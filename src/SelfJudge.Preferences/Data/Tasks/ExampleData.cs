@@ -34,7 +34,7 @@ internal sealed class ExampleData : TrainingData
     {
         _recipe = recipe;
         var task = recipe.Task!;
-        rows ??= TaskRows.Read(task, recipe.Data);
+        rows ??= TaskRows.Read(task.Under(recipe.Rules), recipe.Data);
         Report = rows.Report;
         Rows = rows.OfExamples.ConvertAll(row => row with { Prompt = task.WithSystem(row.Prompt) });
         Corrections.CheckHashes(Rows, isContinued: inherited is not null);
