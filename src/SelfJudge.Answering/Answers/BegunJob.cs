@@ -21,6 +21,6 @@ internal static class BegunJob
 
     private static IEnumerable<string> TextsOf(string file) =>
         RowFiles.Ends(file, RowFiles.Workbook, RowFiles.Parquet) && !TextRows.HoldsJson(file)
-            ? RowFiles.Read(file, RowLayouts.OfTable(ResultColumns.Job)).Take(1).Select(row => $"{row.Value}")
+            ? RowFiles.DataOf(file, RowLayouts.OfTable(ResultColumns.Job)).Take(1).Select(row => $"{row.Value}")
             : File.ReadLines(file);
 }

@@ -9,7 +9,6 @@ namespace SelfJudge.Answering.Answers;
 internal sealed class UsersWorkbook(string path, string[] names, InputTable input, WorkbookPlace place)
 {
     private readonly string[] _added = [.. names.Except(place.Columns)];
-    private readonly string[] _columns = [.. place.Columns, .. names.Except(place.Columns)];
 
     // A begun file is the better original, because it keeps what its owner has done to it since.
     private string? Original => IsBegun(path) ? path : place.IsUnchanged() ? place.Path : null;
@@ -23,7 +22,9 @@ internal sealed class UsersWorkbook(string path, string[] names, InputTable inpu
             || IsBegun(path) && !WorkbookFile.Sheets(path).Contains(place.Sheet))
             return null;
         var workbook = new UsersWorkbook(path, names, input, place);
-        workbook.CheckFormulas();
+        var column = Array.IndexOf(place.Columns, input.Shape.Fill);
+        if (column >= 0 && workbook.Original is { } original)
+            CheckFormulas(original, SheetValues.Load(original, place.Sheet), column, input.Prompts);
         return workbook;
     }
 
@@ -31,12 +32,20 @@ internal sealed class UsersWorkbook(string path, string[] names, InputTable inpu
     public IEnumerable<string[]>? Rows()
     {
         var sheet = SheetValues.Load(path, place.Sheet);
-        var header = sheet.RecordAt(place.Header, asShown: false).Cells;
-        if (!header.Skip(place.Columns.Length).Take(_added.Length).SequenceEqual(_added))
+        if (Begun(sheet) is not { } added)
             return null;
-        var places = Array.ConvertAll(names, name => Array.IndexOf(_columns, name));
-        return input.Prompts.Select(prompt => sheet.RecordAt(prompt.SheetRow, input.Shape.IsReviewed).Cells)
-            .Select(cells => Array.ConvertAll(places, column => cells.ElementAtOrDefault(column) ?? ""));
+        var places = Array.ConvertAll(names, name => PlaceOf(name, added));
+        return input.Prompts.Select(CellsOf);
+
+        string[] CellsOf(BatchPrompt prompt)
+        {
+            var row = prompt.SheetRow;
+            var cells = sheet.RecordAt(row, input.Shape.IsReviewed).Cells;
+            // Neither a merged cell nor a formula that waits to be computed has the value that was read.
+            bool LacksValue(int column) => sheet.IsCovered(row, column) || sheet.BlankFormulas.Contains((row, column));
+            return [.. names.Zip(places, (name, column) => name != input.Shape.Fill && LacksValue(column)
+                ? CellTexts.Of(InputTable.RowOf(prompt).Value(name)) : cells.ElementAtOrDefault(column) ?? "")];
+        }
     }
 
     /// <summary>Returns false, and writes nothing, if the user's workbook is no longer as it was read.</summary>
@@ -48,27 +57,36 @@ internal sealed class UsersWorkbook(string path, string[] names, InputTable inpu
             Notes.Say($"note: {place.Path} has changed or is gone, so {Path.GetFileName(path)} gets only its table");
             return false;
         }
-        var byNumber = input.Prompts.Zip(rows).Skip(written).ToLookup(row => row.First.SheetRow);
-        new WorkbookCopy(place, _added, number =>
-            from row in byNumber[number]
-            from column in _columns.Index()
-            where column.Index >= place.Columns.Length || column.Item == input.Shape.Fill && row.First.IsAsked
-            let value = row.Second.Value(column.Item)
-            where value is not null
-            select (column.Index, value.Value)).Write(original, stream);
+        var sheet = SheetValues.Load(original, place.Sheet);
+        var read = input.Columns.Except(input.Shape.Unnamed).Select(name => Array.IndexOf(place.Columns, name));
+        var added = (original == path ? Begun(sheet) : null)
+            ?? AddedColumns.Place(sheet, place.Header, [.. read], _added);
+        if (added.AreApart)
+            Warn("other cells are in the way, so sorting the table leaves the new columns behind. Before you sort, "
+                + $"extend the table or the selection to column {WorkbookFile.LettersOf(added.Last)}");
+        var cells = from row in input.Prompts.Zip(rows).Skip(written)
+                    from name in row.First.IsAsked && input.Shape.Fill is { } fill ? _added.Union([fill]) : _added
+                    select new NewCell(row.First.SheetRow, PlaceOf(name, added), row.Second.Value(name));
+        new WorkbookCopy(sheet, added, PlaceOf(input.Shape.Fill, added), [.. cells]).Write(original, stream, Warn);
         return true;
+    }
+
+    /// <exception cref="UserError">An answer would replace a formula.</exception>
+    public static void CheckFormulas(string file, SheetValues sheet, int column, IEnumerable<BatchPrompt> prompts)
+    {
+        if (prompts.FirstOrDefault(p => p.IsAsked && sheet.BlankFormulas.Contains((p.SheetRow, column))) is { } row)
+            throw new UserError($"{file}: the cell {CellRange.Address(row.SheetRow, column)} looks blank, but has a "
+                + "formula: clear such cells, or write the results as .csv");
     }
 
     private static bool IsBegun(string file) => new FileInfo(file) is { Exists: true, Length: > 0 };
 
-    private void CheckFormulas()
-    {
-        var column = Array.IndexOf(place.Columns, input.Shape.Fill);
-        if (column < 0 || Original is not { } original)
-            return;
-        var formulas = SheetValues.Load(original, place.Sheet).BlankFormulas;
-        if (input.Prompts.Find(prompt => prompt.IsAsked && formulas.Contains((prompt.SheetRow, column))) is { } row)
-            throw new UserError($"{original}: the cell {WorkbookFile.LettersOf(column)}{row.SheetRow} looks blank, but "
-                + "has a formula: clear such cells, or write the results as .csv");
-    }
+    private AddedColumns? Begun(SheetValues sheet) =>
+        sheet.RecordAt(place.Header, asShown: false).Cells.AsSpan().IndexOf(_added) is >= 0 and var first
+            ? new(place.Header, first, _added) : null;
+
+    private int PlaceOf(string? name, AddedColumns added) =>
+        Array.IndexOf(_added, name) is >= 0 and var i ? added.First + i : Array.IndexOf(place.Columns, name);
+
+    private void Warn(string warning) => Notes.Say($"warning: {Path.GetFileName(path)}: {warning}");
 }

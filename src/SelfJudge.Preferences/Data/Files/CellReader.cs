@@ -17,7 +17,11 @@ internal sealed partial class CellReader(WorkbookPart book)
     private static readonly CultureInfo Invariant = CultureInfo.InvariantCulture;
 
     private readonly bool _countsFrom1904 = book.Workbook!.WorkbookProperties?.Date1904?.Value == true;
-    private readonly List<NumberFormat?> _formats = FormatsOf(book.WorkbookStylesPart?.Stylesheet);
+    private readonly Dictionary<uint, NumberFormat?> _formats = [];
+
+    private readonly List<uint> _formatOfStyle =
+        [.. from style in book.WorkbookStylesPart?.Stylesheet?.CellFormats?.Elements<CellFormat>() ?? []
+            select style.NumberFormatId?.Value ?? 0];
 
     private readonly List<string> _texts =
         book.SharedStringTablePart is { } part ? [.. WorkbookFile.Stream<SharedStringItem>(part).Select(TextOf)] : [];
@@ -31,9 +35,18 @@ internal sealed partial class CellReader(WorkbookPart book)
         ("b", var truth) => truth is "1" or "true",
         ("d", var date) => CellTexts.DateOf(date) ?? (object)date,
         (null or "n", var text) when double.TryParse(text, Invariant, out var number) && double.IsFinite(number) =>
-            Formatted(number, _formats.ElementAtOrDefault((int)(cell.StyleIndex?.Value ?? 0))),
+            Formatted(number, FormatOf(_formatOfStyle.ElementAtOrDefault((int)(cell.StyleIndex?.Value ?? 0)))),
         (_, var text) => Unescaped(text),
     };
+
+    /// <summary>The text that a task reads for a number in a format.</summary>
+    public string Shown(double number, uint format) => Formatted(number, FormatOf(format)) switch
+    {
+        FormattedNumber formatted => formatted.Shown,
+        var value => CellTexts.Of(value),
+    };
+
+    public double NumberOf(DateTime date) => date.ToOADate() - (_countsFrom1904 ? DaysUntil1904 : 0);
 
     private object Formatted(double number, NumberFormat? format)
     {
@@ -52,14 +65,14 @@ internal sealed partial class CellReader(WorkbookPart book)
         return $@"{(long)time.TotalHours:00}:{time:mm\:ss\.FFF}".TrimEnd('.');
     }
 
-    private static List<NumberFormat?> FormatsOf(Stylesheet? styles)
+    private NumberFormat? FormatOf(uint id)
     {
-        var own = (styles?.NumberingFormats?.Elements<NumberingFormat>() ?? [])
-            .ToLookup(format => format.NumberFormatId?.Value, format => format.FormatCode?.Value);
-        return [.. from style in styles?.CellFormats?.Elements<CellFormat>() ?? []
-                   let id = style.NumberFormatId?.Value
-                   let code = own[id].FirstOrDefault() ?? BuiltInFormat(id)
-                   select code is null or "General" or "@" ? null : new NumberFormat(code)];
+        if (_formats.TryGetValue(id, out var known))
+            return known;
+        var own = book.WorkbookStylesPart?.Stylesheet?.NumberingFormats?.Elements<NumberingFormat>()
+            .FirstOrDefault(format => format.NumberFormatId?.Value == id);
+        var code = own?.FormatCode?.Value ?? BuiltInFormat(id);
+        return _formats[id] = code is null or "General" or "@" ? null : new NumberFormat(code);
     }
 
     // ECMA-376, part 1, 18.8.30. All dates are read alike, so one format stands for them.

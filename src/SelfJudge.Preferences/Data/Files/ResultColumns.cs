@@ -30,6 +30,9 @@ internal static class ResultColumns
     public static bool Is(string column, string kind) =>
         column == kind || column.StartsWith(Prefix, StringComparison.Ordinal) && Is(column[Prefix.Length..], kind);
 
+    public static bool IsOne(string column) =>
+        Array.Exists([Answer, Score, Doubt, Check, Hash, Error, Job], kind => Is(column, kind));
+
     /// <summary>Whether a cell shows that its row is a result.</summary>
     public static bool MarksResults(string column, string cell) =>
         Is(column, Hash) || Is(column, Job) && cell.Length == JobLength && cell.All(char.IsAsciiHexDigitLower);

@@ -21,6 +21,9 @@ internal sealed record SourceRow(string File, long Number, JsonElement? Value, s
     /// <summary>What it is instead of data, such as a repeated header. It then has no value and no problem.</summary>
     public string? Skipped { get; init; }
 
+    /// <summary>The columns in which its cell is merged into another.</summary>
+    public string[] Covered { get; init; } = [];
+
     /// <summary>Null unless it is a table's, and rows are kept whole.</summary>
     public TableShape? Shape { get; init; }
 

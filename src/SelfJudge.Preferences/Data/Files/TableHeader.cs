@@ -39,6 +39,9 @@ internal sealed record TableHeader(TableRecord Record, IReadOnlyList<TableRecord
         records.FirstOrDefault(record => record.Filled > 0, new TableRecord([])),
         [.. records.TakeWhile(record => record.Filled == 0)]);
 
+    /// <summary>What pandas calls a column without a name.</summary>
+    public static string Unnamed(int place) => $"Unnamed: {place}";
+
     /// <summary>The names in a row that is the header again, as in joined files; null for any other row.</summary>
     public string[]? Repeated(TableRecord row)
     {

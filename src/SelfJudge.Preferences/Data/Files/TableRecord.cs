@@ -20,7 +20,15 @@ internal sealed record TableRecord(string[] Cells)
     /// <summary>What is wrong with its quotes.</summary>
     public string? Problem { get; init; }
 
+    /// <summary>What its sheet shows it to be instead of data.</summary>
+    public string? Skipped { get; init; }
+
+    /// <summary>Whether its cell in a column is merged into another.</summary>
+    public Predicate<int>? IsCovered { get; init; }
+
     public int Filled => Cells.Count(cell => !string.IsNullOrWhiteSpace(cell));
+
+    public static TableRecord Of(object?[] values) => new(Array.ConvertAll(values, CellTexts.Of)) { Values = values };
 
     /// <summary>Its cells as the names of columns.</summary>
     public string[] Names() => Array.ConvertAll(Cells, cell => cell.Trim());

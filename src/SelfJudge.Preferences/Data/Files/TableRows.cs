@@ -51,7 +51,9 @@ internal sealed class TableRows(string file, IEnumerable<TableRecord> records, T
             if (place == header.Place || record.Filled == 0)
                 continue;
             var row = new SourceRow(file, place + 1, null, null) { CleanNumber = place + 1 - surplus };
-            if (!layouts.ReadsAsBefore && header.Repeated(record) is { } repeated)
+            if (record.Skipped is not null)
+                row = row with { Skipped = record.Skipped };
+            else if (!layouts.ReadsAsBefore && header.Repeated(record) is { } repeated)
             {
                 _hasOtherHeader |= !repeated.SequenceEqual(names);
                 names = Checked(repeated);
@@ -98,13 +100,13 @@ internal sealed class TableRows(string file, IEnumerable<TableRecord> records, T
 
         var read = JsonSerializer.SerializeToElement(texts);
         var original = record.Values is null ? read : JsonSerializer.SerializeToElement(values);
-        return row with { Value = read, Original = original };
+        var covered = record.IsCovered is { } isCovered ? names.Where((_, i) => isCovered(i)) : [];
+        return row with { Value = read, Original = original, Covered = [.. covered] };
     }
 
-    // As pandas names them.
     private string MadeUpName(int place)
     {
-        var name = $"Unnamed: {place}";
+        var name = TableHeader.Unnamed(place);
         while (header.Record.Cells.Contains(name))
             name += ".1";
         return name;

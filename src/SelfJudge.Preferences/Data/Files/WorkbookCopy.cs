@@ -5,115 +5,127 @@ using DocumentFormat.OpenXml.Spreadsheet;
 
 namespace SelfJudge.Preferences.Data;
 
+/// <summary>A value to be written into a sheet.</summary>
+internal sealed record NewCell(int Row, int Column, JsonElement? Value);
+
 /// <summary>Copies a workbook, with new values in some cells of its table. Everything else stays as it is.</summary>
-/// <param name="added">The names of new columns, which follow the sheet's own.</param>
-/// <param name="valuesOf">For a row's number, the values to write with their columns.</param>
-internal sealed class WorkbookCopy(WorkbookPlace place, IReadOnlyList<string> added,
-    Func<int, IEnumerable<(int Column, JsonElement Value)>> valuesOf)
+/// <param name="fill">The column whose new texts may be numbers, dates or truth values; -1 if there is none.</param>
+internal sealed class WorkbookCopy(SheetValues sheet, AddedColumns added, int fill, List<NewCell> values)
 {
-    private const double AddedWidth = 24;
+    private readonly ILookup<int, NewCell> _values = values.ToLookup(cell => cell.Row);
+    private readonly List<string> _strayTexts = [];
+    private List<Column> _spans = [];
 
-    private Columns? _columns;
-
-    private int Width => place.Columns.Length;
-
-    public void Write(string source, Stream target)
+    public void Write(string source, Stream target, Action<string> warn)
     {
         using var packed = WorkbookFile.Load(source);
         using var original = SpreadsheetDocument.Open(new MemoryStream(packed.ToArray()), isEditable: false);
         using (var copy = SpreadsheetDocument.Open(packed, isEditable: true))
         {
             var book = copy.WorkbookPart!;
-            var sheet = WorkbookFile.PartOf(book, place.Sheet);
-            CopySheet(WorkbookFile.PartOf(original.WorkbookPart!, place.Sheet), sheet);
-            foreach (var part in sheet.TableDefinitionParts)
-                Widen(part.Table!);
-            // Formulas may depend on the cells that were blank.
+            CopySheets(original.WorkbookPart!, book);
+            foreach (var table in WorkbookFile.PartOf(book, sheet.Name).TableDefinitionParts)
+                added.Widen(table);
+            added.Widen(book.Workbook!, sheet.Name);
             (book.Workbook!.CalculationProperties ??= new()).FullCalculationOnLoad = true;
+            // The library saves a Strict workbook as a Transitional one.
+            book.Workbook.Conformance = null;
         }
         packed.WriteTo(target);
+        if (_strayTexts is [var first, ..])
+            warn($"totals skip the answer in {first} ({_strayTexts.Count} in all), because it does not fit its "
+                + "column's format and stays a text");
     }
 
-    private void CopySheet(WorksheetPart source, WorksheetPart target)
+    private void CopySheets(WorkbookPart original, WorkbookPart copy)
+    {
+        var styles = new WorkbookStyles(copy);
+        var typed = new TypedAnswers(sheet.CellsBelow(added.Header, fill), new CellReader(original), styles);
+        var stale = new StaleFormulas(original, sheet.Name, values.Select(cell => (cell.Row, cell.Column)));
+        foreach (var name in stale.Sheets.Union([sheet.Name]))
+        {
+            var isOwn = name == sheet.Name;
+            CopySheet(WorkbookFile.PartOf(original, name), WorkbookFile.PartOf(copy, name), isOwn, (row, number) =>
+            {
+                stale.RemoveValues(name, row, number);
+                if (isOwn)
+                    Fill(row, number, typed, styles);
+            });
+        }
+    }
+
+    private void CopySheet(WorksheetPart source, WorksheetPart target, bool isOwn, Action<Row, int> edit)
     {
         using var reader = OpenXmlReader.Create(source);
         using var writer = OpenXmlWriter.Create(target);
         for (var number = 0; reader.Read();)
             if (reader.IsEndElement)
                 writer.WriteEndElement();
-            else if (reader.ElementType == typeof(Worksheet))
-                writer.WriteStartElement(reader);
-            else if (reader.ElementType == typeof(SheetData))
+            else if (reader.ElementType == typeof(Worksheet) || reader.ElementType == typeof(SheetData))
             {
-                writer.WriteElement(WithAddedWidths());
+                if (isOwn && reader.ElementType == typeof(SheetData))
+                    WriteColumns(writer);
                 writer.WriteStartElement(reader);
             }
-            else if (Edited(reader.LoadCurrentElement()!, ref number) is { } element)
-                writer.WriteElement(element);
+            else
+            {
+                var element = reader.LoadCurrentElement()!;
+                if (element is Row row)
+                    edit(row, number = WorkbookFile.NumberOf(row, number));
+                if ((isOwn ? Edited(element) : element) is { } kept)
+                    writer.WriteElement(kept);
+            }
     }
 
-    private OpenXmlElement? Edited(OpenXmlElement element, ref int number)
+    private void WriteColumns(OpenXmlWriter writer)
     {
-        if (element is Row row)
-            Fill(row, number = WorkbookFile.NumberOf(row, number));
+        // A begun file has the columns already, as its owner wants them.
+        if (!sheet.IsUsed(added.First, added.Header))
+            _spans = [.. added.Shown(_spans)];
+        if (_spans.Count > 0)
+            writer.WriteElement(new Columns(_spans.Select(span => span.CloneNode(deep: true))));
+    }
+
+    private OpenXmlElement? Edited(OpenXmlElement element)
+    {
         if (element is AutoFilter filter)
-            filter.Reference = Widened($"{filter.Reference}");
+            added.Widen(filter);
+        if (element is SortState sort)
+            added.Widen(sort);
         if (element is Columns columns)
-            (_columns ??= new()).Append(columns.Select(column => column.CloneNode(deep: true)));
+            _spans.AddRange(columns.Elements<Column>());
         // The dimension is optional, and some readers would cut the new columns off at the old one.
         return element is Columns or SheetDimension ? null : element;
     }
 
-    private void Fill(Row row, int number)
+    private void Fill(Row row, int number, TypedAnswers typed, WorkbookStyles styles)
     {
         var cells = new SortedDictionary<int, Cell>(WorkbookFile.CellsOf(row).ToDictionary());
-        foreach (var (column, value) in valuesOf(number))
+        foreach (var (_, column, value) in _values[number])
         {
-            var style = cells.TryGetValue(column, out var blank) ? blank.StyleIndex
-                : row.CustomFormat?.Value == true ? row.StyleIndex : FormatOf(column)?.Style;
-            Put(column, WorkbookWriter.CellOf(value), style);
+            var style = StyleAt(column)?.Value ?? 0;
+            if (column >= added.First && sheet.Structure.IsProtected)
+                style = styles.Unlocked(style);
+            if (value is null)
+                Put(column, cells.GetValueOrDefault(column) ?? new(), style);
+            else if (column == fill && typed.CellOf($"{value}", style) is { } cell)
+                cells[column] = cell;
+            else
+                Put(column, WorkbookWriter.CellOf(value), style);
+            if (column == fill && typed.AreExpected && cells[column].InlineString is not null)
+                _strayTexts.Add(CellRange.Address(number, column));
         }
-        foreach (var (i, name) in number == place.Header ? added.Index() : [])
-            Put(Width + i, WorkbookWriter.CellOf(name), cells.GetValueOrDefault(Width - 1)?.StyleIndex);
+        foreach (var (i, name) in number == added.Header ? added.Names.Index() : [])
+            Put(added.First + i, WorkbookWriter.CellOf(name), StyleAt(added.First - 1)?.Value ?? 0);
         row.RemoveAllChildren<Cell>();
         row.Spans = null;
         foreach (var (column, cell) in cells.Reverse())
-            row.PrependChild(cell).CellReference = $"{WorkbookFile.LettersOf(column)}{number}";
+            row.PrependChild(cell).CellReference = CellRange.Address(number, column);
 
-        void Put(int column, Cell cell, UInt32Value? style) => (cells[column] = cell).StyleIndex = style;
-    }
+        void Put(int column, Cell cell, uint style) => (cells[column] = cell).StyleIndex = style;
 
-    private Column? FormatOf(int column) =>
-        _columns?.Elements<Column>().FirstOrDefault(span => span.Min?.Value <= column + 1 && column < span.Max?.Value);
-
-    private Columns WithAddedWidths()
-    {
-        var widths = from column in Enumerable.Range(Width, added.Count)
-                     where FormatOf(column) is null
-                     let number = (uint)column + 1
-                     select new Column { Min = number, Max = number, Width = AddedWidth, CustomWidth = true };
-        var all = widths.Concat(_columns?.Elements<Column>() ?? []).OrderBy(span => span.Min?.Value);
-        return new(all.Select(span => span.CloneNode(deep: true)));
-    }
-
-    // Sorting by a table or a filter has to move the new columns too.
-    private void Widen(Table table)
-    {
-        var range = Widened($"{table.Reference}");
-        if (range == $"{table.Reference}" || table.TableColumns is not { } columns)
-            return;
-        table.Reference = range;
-        table.AutoFilter?.Reference = Widened($"{table.AutoFilter.Reference}");
-        var last = columns.Elements<TableColumn>().Max(column => column.Id!.Value);
-        columns.Append(added.Select((name, i) => new TableColumn { Id = last + 1 + (uint)i, Name = name }));
-        columns.Count = (uint)columns.ChildElements.Count;
-    }
-
-    private string Widened(string range)
-    {
-        static string RowOf(string address) => string.Concat(address.Where(char.IsAsciiDigit));
-        return range.Replace("$", "", StringComparison.Ordinal).Split(':') is [var first, var last]
-            && RowOf(first) == $"{place.Header}" && last == WorkbookFile.LettersOf(Width - 1) + RowOf(last)
-            ? $"{first}:{WorkbookFile.LettersOf(Width - 1 + added.Count)}{RowOf(last)}" : range;
+        UInt32Value? StyleAt(int column) => cells.TryGetValue(column, out var cell) ? cell.StyleIndex
+            : row.CustomFormat?.Value == true ? row.StyleIndex
+            : _spans.Find(span => span.Min?.Value <= column + 1 && column < span.Max?.Value)?.Style;
     }
 }

@@ -57,12 +57,14 @@ internal static class WorkbookFile
 
     /// <summary>The elements of one kind in a part, without holding the whole part in memory.</summary>
     public static IEnumerable<T> Stream<T>(OpenXmlPart part)
-        where T : OpenXmlElement
+        where T : OpenXmlElement => Stream(part, type => type == typeof(T)).Cast<T>();
+
+    public static IEnumerable<OpenXmlElement> Stream(OpenXmlPart part, Func<Type, bool> isWanted)
     {
         using var reader = OpenXmlReader.Create(part);
         while (reader.Read())
-            if (reader.ElementType == typeof(T) && reader.IsStartElement)
-                yield return (T)reader.LoadCurrentElement()!;
+            if (isWanted(reader.ElementType) && reader.IsStartElement)
+                yield return reader.LoadCurrentElement()!;
     }
 
     /// <summary>A row's number, from 1. Rows may leave it out.</summary>
@@ -79,18 +81,17 @@ internal static class WorkbookFile
     }
 
     /// <summary>The column of an address such as B7, from 0.</summary>
-    public static int ColumnOf(string address)
-    {
-        var letters = address.ToUpperInvariant().TakeWhile(char.IsAsciiLetter).Take(4);
-        return letters.Aggregate(0, (sum, letter) => sum * Letters + letter - 'A' + 1)
-            is > 0 and <= MostColumns and var n
-            ? n - 1 : throw new IOException($"there is no cell {address}");
-    }
+    public static int ColumnOf(string address) => PlaceOf(address) is >= 0 and < MostColumns and var column ? column
+        : throw new IOException($"there is no cell {address}");
+
+    /// <summary>The same, even if no sheet has such a column.</summary>
+    public static int PlaceOf(string address) => address.ToUpperInvariant().TakeWhile(char.IsAsciiLetter).Take(4)
+        .Aggregate(0, (sum, letter) => sum * Letters + letter - 'A' + 1) - 1;
 
     public static string LettersOf(int column) =>
         (column < Letters ? "" : LettersOf(column / Letters - 1)) + (char)('A' + column % Letters);
 
-    private static IEnumerable<(string Name, WorksheetPart Part)> Worksheets(WorkbookPart book) =>
+    public static IEnumerable<(string Name, WorksheetPart Part)> Worksheets(WorkbookPart book) =>
         from sheet in book.Workbook!.Descendants<Sheet>()
         let part = book.Parts.FirstOrDefault(each => each.RelationshipId == sheet.Id?.Value).OpenXmlPart
         where part is WorksheetPart

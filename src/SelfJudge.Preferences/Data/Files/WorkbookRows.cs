@@ -36,8 +36,12 @@ internal static class WorkbookRows
                 + "spreadsheet and save it");
         if (sheet.FirstFormatted is var (number, shown) && !layouts.IsForTask)
             note?.Invoke($"{shown} is read as {CellTexts.Of(number)}: only a task from examples reads number formats");
-        var records = sheet.Records(layouts.IsForTask);
-        header ??= TableHeader.First(records);
+        header ??= TableHeader.First(sheet.Records(layouts.IsForTask));
+        var table = new SheetTable(sheet, header, layouts);
+        foreach (var remark in table.Notes())
+            note?.Invoke(remark);
+        var records = table.Records();
+        header = new(records.ElementAtOrDefault(header.Place) ?? header.Record, [.. records.Take(header.Place)]);
         var place = new WorkbookPlace(Path.GetFullPath(file), WorkbookPlace.HashOf(file), sheet.Name, header.Place + 1,
             header.Record.Names());
         return new TableRows(file, records, header, layouts) { Workbook = place }.Read(',', note);

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using DocumentFormat.OpenXml;
@@ -6,14 +7,14 @@ using DocumentFormat.OpenXml.Spreadsheet;
 
 namespace SelfJudge.Preferences.Data;
 
-/// <summary>Writes rows as a new .xlsx file. A text stays a text, so none can become a formula or a number.</summary>
+/// <summary>Writes rows as a new .xlsx file. No text becomes a formula, and only an answer a number.</summary>
 internal static partial class WorkbookWriter
 {
     public const string SheetName = "Answers";
 
     // Excel's limits. It calls a file beyond the first two damaged, and rounds longer numbers.
     private const int MostRows = WorkbookFile.MostRows - 1, LongestText = 32_767;
-    private const double LongestWhole = 1e15;
+    public const double LongestWhole = 1e15;
 
     private const uint DayFormat = 14, DayAndTimeFormat = 22;
 
@@ -26,12 +27,14 @@ internal static partial class WorkbookWriter
            select $"a cell holds {LongestText:N0} characters, and \"{cell.Name}\" has more in row {row.Index + 2}")
             .FirstOrDefault();
 
-    public static void Write(Stream stream, IReadOnlyList<string> columns, IEnumerable<JsonElement> rows,
+    public static void Write(Stream stream, IReadOnlyList<string> columns, IReadOnlyList<JsonElement> rows,
         TableShape shape)
     {
         var header = columns.Select(name => shape.Unnamed.Contains(name) ? new Cell() : CellOf(name));
-        var cells = rows.Select(row => columns.Select(name =>
-            (shape.Dates.Contains(name) ? DateCell($"{row.Value(name)}") : null) ?? CellOf(row.Value(name))));
+        var fillsNumbers = shape.Fill is { } fill && rows.Any(row => row.Value(fill)?.ValueKind == JsonValueKind.Number);
+        Cell? Typed(string name, string text) => shape.Dates.Contains(name) ? DateCell(text)
+            : fillsNumbers && name == shape.Fill ? NumberCell(text) : null;
+        var cells = rows.Select(row => columns.Select(n => Typed(n, $"{row.Value(n)}") ?? CellOf(row.Value(n))));
         // The library reads what it writes, which the stream may not allow.
         using var packed = new MemoryStream();
         using (var document = SpreadsheetDocument.Create(packed, SpreadsheetDocumentType.Workbook))
@@ -78,12 +81,15 @@ internal static partial class WorkbookWriter
         writer.WriteEndElement();
     }
 
+    private static Cell? NumberCell(string text) => double.TryParse(text, CultureInfo.InvariantCulture, out var number)
+        && Math.Abs(number) < LongestWhole && CellTexts.Of(number) == text ? new(new CellValue(number)) : null;
+
     private static Cell? DateCell(string text) =>
         CellTexts.DateOf(text) is not { Kind: DateTimeKind.Unspecified, Year: > 1900 } date ? null
         : new(new CellValue(date.ToOADate())) { StyleIndex = date == date.Date ? 1u : 2u };
 
     // openpyxl and pandas refuse a file with an empty fill.
-    private static Stylesheet Styles() => new(
+    public static Stylesheet Styles() => new(
         new Fonts(new Font(new FontSize { Val = 11 }, new FontName { Val = "Calibri" })),
         new Fills(new Fill(new PatternFill { PatternType = PatternValues.None })),
         new Borders(new Border()),

@@ -11,10 +11,15 @@ internal static class SheetRows
     /// <summary>The rows as they stand.</summary>
     /// <param name="known">Columns by which the header is found.</param>
     /// <exception cref="DataException">A row is malformed.</exception>
-    public static IEnumerable<SourceRow> Whole(string path, DataReport report, params string[] known)
+    public static IEnumerable<SourceRow> Whole(string path, DataReport report, params string[] known) =>
+        Whole(path, report, task: null, known);
+
+    /// <summary>The same by the rules of a task's run.</summary>
+    public static IEnumerable<SourceRow> Whole(string path, DataReport report, TaskRecipe? task, string[] known)
     {
+        var layouts = RowLayouts.OfTable(known) with { Task = task };
         foreach (var file in RowFiles.Find(path, report))
-            foreach (var row in RowFiles.Read(file, RowLayouts.OfTable(known), note => report.Note(note, file)))
+            foreach (var row in RowFiles.Read(file, layouts, note => report.Note(note, file)))
                 if (row.Skipped is { } reason)
                     report.Skip(reason, row.Place);
                 else
@@ -47,16 +52,19 @@ internal static class SheetRows
     {
         string[] known = [task.Fill!, .. task.From];
         var used = known.ToHashSet(TaskRecipe.Columns);
-        var columns = ColumnsOf(rows ?? Whole(path, new DataReport(), known));
+        var columns = ColumnsOf(rows ?? Whole(path, new DataReport(), task, known));
         foreach (var column in task.From)
             Require(path, columns, column, "the model was taught with it, so add it, even if it stays empty");
         var fill = TaskRecipe.NameIn(columns, task.Fill!) ?? task.Fill!;
-        foreach (var row in rows ?? Whole(path, report, known))
+        foreach (var row in rows ?? Whole(path, report, task, known))
         {
             var cells = new RowCells(row.Value!.Value);
             var record = task.RecordOf(cells);
-            var given = cells[fill];
-            var error = record == "" && given == "" ? PreferenceFiles.EmptyPrompt
+            // Nobody would see an answer there, and the one that is shown may be a model's.
+            var isCovered = row.Covered.Contains(fill);
+            var given = isCovered ? "" : cells[fill];
+            var error = isCovered ? $"its \"{fill}\" is merged into another cell"
+                : record == "" && given == "" ? PreferenceFiles.EmptyPrompt
                 : ErrorCells.Find(row.Value.Value, used.Contains);
             if (error is not null)
                 report.Skip(error, row.Place);
