@@ -70,17 +70,17 @@ internal sealed record TaskRows(List<PromptRow> OfExamples, List<PromptRow> OfPr
             return SheetRows.Read(path, task, report, forGraders);
         var own = columns is null ? FirstColumns(path, ["instruction", "prompt", .. task.From]) : [];
         if (own.Contains("instruction") && own.Contains("input"))
-            return SheetRows.Whole(path, report, "instruction").Select(row => Instructed(row, task, report));
+            return SheetRows.Whole(path, report, task, ["instruction"]).Select(row => Instructed(row, task, report));
         if (task.From is [var taught] && TaskRecipe.NameIn(own, taught) is { } prompt)
             columns = new() { Prompt = prompt, System = own.Find(PromptColumns.IsSystem) };
-        return PreferenceFiles.StreamQuestions(path, report, columns, forGraders, isBatch: true, isForTask: true)
+        return PreferenceFiles.StreamQuestions(path, report, columns, forGraders, isBatch: true, task)
             .Select(row => row with { Prompt = task.WithSystem(row.Prompt) });
     }
 
     private static IEnumerable<PromptRow> WithAnswers(string path, TaskRecipe task, DataRecipe data, DataReport report,
         List<SourceRow>? sheet)
     {
-        sheet ??= task.Fill is null ? null : [.. SheetRows.Whole(path, report, [task.Fill, .. task.From])];
+        sheet ??= task.Fill is null ? null : [.. SheetRows.Whole(path, report, task, [task.Fill, .. task.From])];
         var first = sheet?.Take(RowsLookedAt).Select(row => row.Value!.Value).ToList()
             ?? FirstRows(path, [ResultColumns.Hash]);
         // Full results have each row's record as their prompt.
@@ -93,7 +93,7 @@ internal sealed record TaskRows(List<PromptRow> OfExamples, List<PromptRow> OfPr
                 ResultColumns.AnswerOf(row.Columns) ?? throw new DataException($"{path}: there is no column "
                     + "\"answer\": name the column of the answers with --fill")));
         return (data.Columns ?? UsualColumns(path)) is { } named ? Named(named)
-            : PreferenceFiles.StreamExamples(path, report, data.MaxMalformed);
+            : PreferenceFiles.StreamExamples(path, report, data.MaxMalformed, task);
 
         IEnumerable<PromptRow> Named(ColumnPaths columns) =>
             Prompts(path, task, report, columns with { Chosen = "" }, true)
