@@ -22,14 +22,16 @@ internal sealed partial class AnswerFile(string? path, AnswerForm form, IReadOnl
 
     public AnswerForm Form => form;
 
-    /// <summary>The first line of a CSV file; else null.</summary>
-    public string? Header => form != AnswerForm.Csv ? null
-        : string.Join(Shape.Separator, Names.Select(name => Cell(Shape.Unnamed.Contains(name) ? "" : name)));
+    /// <summary>The first lines of a CSV file; else null.</summary>
+    public string? Header => form != AnswerForm.Csv ? null : string.Join('\n', HeaderLines);
 
     /// <summary>The file that holds the lines at present.</summary>
     public string? Place => File.Exists(_packed?.Journal) ? _packed.Journal : path;
 
     private TableShape Shape { get; init; } = new();
+
+    private IEnumerable<string> HeaderLines =>
+        Shape.HeaderOf(Names).Select(row => string.Join(Shape.Separator, row.Select(Cell)));
 
     private bool HasErrors { get; init; }
 
@@ -113,16 +115,16 @@ internal sealed partial class AnswerFile(string? path, AnswerForm form, IReadOnl
     /// <param name="next">How the line behind those that were read would begin; null if there can be none.</param>
     public IEnumerable<string> Lines(Func<string?> next)
     {
-        var header = Header;
+        var isCsv = form == AnswerForm.Csv;
+        var header = new Queue<string>(isCsv ? HeaderLines : []);
         var lines = _packed?.Lines(next)
-            ?? (path is null ? [] : ResultLines.Read(path, () => header ?? next(), isCsv: header is not null));
+            ?? (path is null ? [] : ResultLines.Read(path, () => header.FirstOrDefault() ?? next(), isCsv));
         foreach (var line in lines)
-            if (header is null)
+            if (!header.TryDequeue(out var expected))
                 yield return line;
-            else
-                header = line.TrimEnd('\r') == header ? null
-                    : throw new UserError($"{path}:1: was saved by another program, or has other columns than these "
-                        + "answers; name another file with --out");
+            else if (line.TrimEnd('\r') != expected)
+                throw new UserError($"{path}:1: was saved by another program, or has other columns than these "
+                    + "answers; name another file with --out");
     }
 
     /// <summary>Opens the file for further lines. Once that writer is closed, <see cref="Finish"/> is due.</summary>

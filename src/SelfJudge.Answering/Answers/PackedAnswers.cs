@@ -123,8 +123,9 @@ internal sealed class PackedAnswers
             throw Foreign("has other sheets");
         var rows = SheetValues.Load(_path, sheet).Records(asShown: false)
             .Where(record => record.Filled > 0).Select(record => record.Cells);
-        var header = _names.Select(name => _input.Shape.Unnamed.Contains(name) ? "" : name);
-        return header.SequenceEqual(rows.FirstOrDefault([])) ? rows.Skip(1) : throw Foreign(OtherColumns);
+        var header = _input.Shape.HeaderOf(_names).ToList();
+        var isSame = header.SelectMany(row => row).SequenceEqual(rows.Take(header.Count).SelectMany(row => row));
+        return isSame ? rows.Skip(header.Count) : throw Foreign(OtherColumns);
     }
 
     private IEnumerable<string[]> ParquetCells() =>

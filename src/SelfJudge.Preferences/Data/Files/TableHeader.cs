@@ -25,7 +25,7 @@ internal sealed record TableHeader(TableRecord Record, IReadOnlyList<TableRecord
         foreach (var record in records)
         {
             if (record.Filled > 0 && layouts.IsHeader(record.Names()))
-                return new TableHeader(record, above);
+                return new TableHeader(record, above).OrNext(records, layouts);
             if (record.Filled > 0 && ++seen == RecordsLookedAt)
                 break;
             above.Add(record);
@@ -51,6 +51,8 @@ internal sealed record TableHeader(TableRecord Record, IReadOnlyList<TableRecord
         var names = Array.ConvertAll(row.Names(), name => _names.GetValueOrDefault(name, name));
         if (Record.Filled == 1)
             return row.Cells.SequenceEqual(Record.Cells) ? own : null;
+        if (names.SequenceEqual(own))
+            return own;
         // The other file may have its columns in another order, and more or fewer of them.
         var shared = names.Intersect(own).Count(name => name != "");
         var isAgain = names.Length == own.Length
@@ -58,4 +60,10 @@ internal sealed record TableHeader(TableRecord Record, IReadOnlyList<TableRecord
             : shared > 1 && shared == Math.Min(Record.Filled, row.Filled);
         return isAgain ? names : null;
     }
+
+    // A row of names for people may share some of them with the row of keys below it.
+    private TableHeader OrNext(IEnumerable<TableRecord> records, RowLayouts layouts) =>
+        layouts.TableColumns is not null && !layouts.Suffice(Record.Names())
+        && records.ElementAtOrDefault(Place + 1) is { } next && layouts.Suffice(next.Names())
+            ? new(next, [.. Above, Record]) : this;
 }

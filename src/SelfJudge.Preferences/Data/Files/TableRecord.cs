@@ -60,4 +60,21 @@ internal sealed record TableShape
 
     /// <summary>The columns with dates, which rows hold as texts in ISO 8601.</summary>
     public IReadOnlyList<string> Dates { get; init; } = [];
+
+    /// <summary>Null unless the header has several rows, or a name twice.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public WrittenHeader? Header { get; init; }
+
+    /// <summary>The header's rows for some of the table's columns, and for new ones.</summary>
+    public IEnumerable<IEnumerable<string>> HeaderOf(IEnumerable<string> columns) =>
+        Header?.RowsOf(columns) ?? [columns.Select(name => Unnamed.Contains(name) ? "" : name)];
+}
+
+/// <summary>A header as its file has it.</summary>
+/// <param name="Names">What rows call each column.</param>
+/// <param name="Place">The row from which those names were made.</param>
+internal sealed record WrittenHeader(string[] Names, string[][] Rows, int Place)
+{
+    public IEnumerable<IEnumerable<string>> RowsOf(IEnumerable<string> columns) => Rows.Select((row, place) =>
+        columns.Select(name => row.ElementAtOrDefault(Array.IndexOf(Names, name)) ?? (place == Place ? name : "")));
 }

@@ -11,6 +11,7 @@ internal sealed class TableRows(string file, IEnumerable<TableRecord> records, T
     // The places of the unnamed columns that have values.
     private readonly HashSet<int> _unnamed = [];
     private readonly HashSet<string> _dates = [];
+    private List<TableRecord> _below = [];
     private bool _hasOtherHeader;
 
     public WorkbookPlace? Workbook { get; init; }
@@ -19,28 +20,42 @@ internal sealed class TableRows(string file, IEnumerable<TableRecord> records, T
     /// <exception cref="DataException">The records are no table.</exception>
     public IEnumerable<SourceRow> Read(char separator, Action<string>? note)
     {
-        if (header.IsDoubtful)
+        var isTable = layouts.TableColumns is not null;
+        if (header.IsDoubtful && !((isTable || layouts.Named is not null) && HeaderRows.AreAbove(header, records)))
             throw new DataException($"{file}:{header.Place + 1}: this row looks like the header, but what is above it "
-                + "is as wide as the table: delete the title, or name the first row's columns with --columns");
+                + "is as wide as the table: delete the title, or name the first row's columns"
+                + (isTable ? "" : " with --columns"));
+        _below = isTable && layouts.ReadsSheetStructure ? HeaderRows.Below(header, records) : [];
         if (header.Titles > 0)
             note?.Invoke($"the header is row {header.Place + 1}, and what is above it is left out as a title");
+        var names = Unique(header.Record.Names());
+        var renamed = names.Except(header.Record.Names()).ToList();
+        if (renamed.Count > 0)
+            note?.Invoke($"columns that repeat a name are called {string.Join(", ", renamed)} here");
         if (!layouts.KeepsRows)
             return Rows();
         var types = new ColumnTypes(Rows());
+        string[] columns = [.. names.Select((name, i) => name == "" ? MadeUpName(i) : name)];
         var shape = new TableShape
         {
             Separator = separator,
             Unnamed = [.. _unnamed.Select(MadeUpName)],
             Dates = [.. _dates],
-            Workbook = Workbook is null || _hasOtherHeader ? null
-                : Workbook with { Columns = [.. Workbook.Columns.Select((n, i) => n == "" ? MadeUpName(i) : n)] },
+            Workbook = Workbook is null || _hasOtherHeader ? null : Workbook with { Columns = columns },
+            Header = header.IsDoubtful || _below.Count > 0 || renamed.Count > 0 ? Written(columns) : null,
         };
         return Rows().Select(row => row with { Types = types, Shape = shape });
     }
 
+    private WrittenHeader Written(string[] columns)
+    {
+        var rows = header.Above.Where(record => record.Filled > 0).Append(header.Record).Concat(_below);
+        return new(columns, [.. rows.Select(record => record.Cells)], header.Titles);
+    }
+
     private IEnumerable<SourceRow> Rows()
     {
-        var names = Checked(header.Record.Names());
+        var names = Unique(header.Record.Names());
         var surplus = header.Titles > 0 ? header.Place : header.Above.Count(record => record.IsComment);
         foreach (var (place, record) in records.Index().Skip(header.Place))
         {
@@ -51,12 +66,14 @@ internal sealed class TableRows(string file, IEnumerable<TableRecord> records, T
             if (place == header.Place || record.Filled == 0)
                 continue;
             var row = new SourceRow(file, place + 1, null, null) { CleanNumber = place + 1 - surplus };
-            if (record.Skipped is not null)
+            if (place <= header.Place + _below.Count)
+                row = row with { Skipped = "a further row of the header" };
+            else if (record.Skipped is not null)
                 row = row with { Skipped = record.Skipped };
             else if (!layouts.ReadsAsBefore && header.Repeated(record) is { } repeated)
             {
-                _hasOtherHeader |= !repeated.SequenceEqual(names);
-                names = Checked(repeated);
+                _hasOtherHeader |= !Unique(repeated).SequenceEqual(names);
+                names = Unique(repeated);
                 row = row with { Skipped = "a repeated header" };
             }
             else
@@ -112,7 +129,20 @@ internal sealed class TableRows(string file, IEnumerable<TableRecord> records, T
         return name;
     }
 
-    private string[] Checked(string[] names) =>
-        names.Where(name => name != "").CountBy(name => name).FirstOrDefault(name => name.Value > 1).Key is { } twice
-            ? throw new DataException($"{file}: two columns are named \"{twice}\": rename one") : names;
+    // As in pandas, a second "size" is "size.1".
+    private string[] Unique(string[] names)
+    {
+        var twice = names.Where(name => name != "").CountBy(name => name).Where(name => name.Value > 1)
+            .ToDictionary(name => name.Key, _ => 0);
+        if (twice.Count == 0)
+            return names;
+        var decisive = twice.Keys.Intersect(layouts.Decisive(names), StringComparer.OrdinalIgnoreCase);
+        if (decisive.FirstOrDefault() is { } read)
+            throw new DataException($"{file}: two columns are named \"{read}\": rename one");
+        var taken = names.ToHashSet();
+        return Array.ConvertAll(names, name => twice.ContainsKey(name) && twice[name]++ > 0 ? Numbered(name) : name);
+
+        string Numbered(string name) =>
+            Enumerable.Range(twice[name] - 1, names.Length).Select(number => $"{name}.{number}").First(taken.Add);
+    }
 }

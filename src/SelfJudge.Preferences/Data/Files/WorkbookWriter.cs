@@ -30,7 +30,7 @@ internal static partial class WorkbookWriter
     public static void Write(Stream stream, IReadOnlyList<string> columns, IReadOnlyList<JsonElement> rows,
         TableShape shape)
     {
-        var header = columns.Select(name => shape.Unnamed.Contains(name) ? new Cell() : CellOf(name));
+        var header = shape.HeaderOf(columns).Select(row => row.Select(CellOf));
         var fillsNumbers = shape.Fill is { } fill && rows.Any(row => row.Value(fill)?.ValueKind == JsonValueKind.Number);
         Cell? Typed(string name, string text) => shape.Dates.Contains(name) ? DateCell(text)
             : fillsNumbers && name == shape.Fill ? NumberCell(text) : null;
@@ -43,7 +43,7 @@ internal static partial class WorkbookWriter
             var part = book.AddNewPart<WorksheetPart>();
             book.AddNewPart<WorkbookStylesPart>().Stylesheet = Styles();
             book.Workbook = new(new Sheets(new Sheet { Name = SheetName, SheetId = 1, Id = book.GetIdOfPart(part) }));
-            WriteRows(part, cells.Prepend(header));
+            WriteRows(part, header.Concat(cells));
         }
         packed.WriteTo(stream);
     }

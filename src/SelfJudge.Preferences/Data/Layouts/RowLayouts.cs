@@ -52,6 +52,7 @@ internal sealed record RowLayouts
     private RowLayouts(string[] columns)
     {
         _pairs = _answers = [];
+        TableColumns = columns;
         _given = new RowLayout("a table", columns, "no pair", (JsonElement _) => RowComparison.None([], "no pair"));
     }
 
@@ -114,6 +115,9 @@ internal sealed record RowLayouts
 
     /// <summary>A task's examples in the known layouts.</summary>
     public static RowLayouts OfExamples => Known with { KeepsRows = true, IsForTask = true };
+
+    /// <summary>Those of <see cref="OfTable"/>, of which a column to fill is the first; else null.</summary>
+    public string[]? TableColumns { get; }
 
     /// <summary>The columns that a user has named; null if layouts are told by their columns.</summary>
     public ColumnPaths? Named => _paths;
@@ -181,6 +185,10 @@ internal sealed record RowLayouts
     public bool IsHeader(string[] names) => _given is not null
         ? names.Intersect(_given.Keys.Where(key => !key.All(char.IsDigit)).Concat(_given.Columns), AnyCase).Any()
         : Suffice(names) || names.Contains("prompt", AnyCase);
+
+    /// <summary>The columns of a header that must not be there twice, because either could be meant.</summary>
+    public IEnumerable<string> Decisive(string[] names) =>
+        (TableColumns?.Take(1) ?? KeysOf(names)).Concat(ResultColumns.AddedTo([.. names]));
 
     /// <summary>Whether a row needs no more than these columns.</summary>
     public bool Suffice(string[] names) => _given is not null ? !_given.Columns.Except(names, AnyCase).Any()
