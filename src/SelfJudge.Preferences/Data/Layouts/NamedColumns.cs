@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
 using SelfJudge.Preferences.Recipes;
+using SelfJudge.Preferences.Settings;
 
 namespace SelfJudge.Preferences.Data;
 
@@ -21,19 +22,21 @@ internal static class NamedColumns
             ? new() { Prompt = prompt, Chosen = answer, System = columns.Find(PromptColumns.IsSystem) } : null;
     }
 
-    public static RowLayout Layout(ColumnPaths paths)
+    public static RowLayout Layout(ColumnPaths paths, RevisionRules rules)
     {
         string[] named = [.. new[] { paths.Prompt, paths.Chosen, paths.Rejected, paths.System }.OfType<string>().Where(p => p != "")];
+        var takesJson = rules.ReadsNamedJsonAnswers && paths is { Rejected: null, NamesOnlyPrompts: false };
+        string[] ofJson = takesJson ? [RowLayouts.EveryKey] : [];
         return new RowLayout("the named columns", [.. named.Select(p => p.Split('.')[0]).Distinct()], "as they are named",
-            row => Read(row, paths))
-        { Keys = [.. named, .. named.SelectMany(p => p.Split('.'))] };
+            row => Read(row, paths, takesJson))
+        { Keys = [.. named, .. named.SelectMany(p => p.Split('.')), .. ofJson] };
     }
 
     /// <summary>Whether a row has a text or an empty cell at a path.</summary>
     public static bool Has(JsonElement row, string path) =>
         Find(row, path) is { } value ? value.ValueKind == JsonValueKind.String : row.Has(path);
 
-    private static RowComparison Read(JsonElement row, ColumnPaths paths)
+    private static RowComparison Read(JsonElement row, ColumnPaths paths, bool takesJson)
     {
         if (paths.Prompt is null)
             return RowComparison.OfDialogues(HhDialogue.Whole(At(row, paths.Chosen), paths.Chosen),
@@ -43,10 +46,17 @@ internal static class NamedColumns
             prompt = RowTurns.Behind(system.GetString()!, prompt);
         if (paths.NamesOnlyPrompts)
             return RowComparison.None(prompt, "no responses to compare");
-        var better = RowTurns.Answer(At(row, paths.Chosen), paths.Chosen, prompt);
+        var chosen = At(row, paths.Chosen);
+        var better = takesJson && !HasTurn(chosen) ? CellTexts.Of(chosen)
+            : RowTurns.Answer(chosen, paths.Chosen, prompt);
         return paths.Rejected is null ? RowComparison.OfAnswer(prompt, better)
             : RowComparison.Of(prompt, better, RowTurns.Answer(At(row, paths.Rejected), paths.Rejected, prompt));
     }
+
+    private static bool HasTurn(JsonElement value) => value.ValueKind == JsonValueKind.Array
+        ? value.EnumerateArray().Any(HasTurn)
+        : value.Has("role") && value.Has("content") || value.Has("from") && value.Has("value")
+            || value.Has("tool_calls");
 
     private static JsonElement At(JsonElement row, string path) =>
         Find(row, path) ?? InAnyCase(row, path)

@@ -42,11 +42,12 @@ internal sealed record RowLayouts
         _otherwise = otherwise;
     }
 
-    private RowLayouts(ColumnPaths columns)
+    private RowLayouts(ColumnPaths columns, int revision)
     {
         _pairs = _answers = [];
         _paths = columns;
-        _given = NamedColumns.Layout(columns);
+        _given = NamedColumns.Layout(columns, new(revision));
+        Revision = revision;
     }
 
     private RowLayouts(string[] columns)
@@ -124,7 +125,7 @@ internal sealed record RowLayouts
 
     /// <summary>The one that a user describes, or else those that are known.</summary>
     public static RowLayouts By(ColumnPaths? columns, int revision = Revisions.Latest) =>
-        columns is not null ? new(columns) { Revision = revision } : new(PairsOf(revision), null) { Revision = revision };
+        columns is not null ? new(columns, revision) : new(PairsOf(revision), null) { Revision = revision };
 
     /// <summary>A row as layouts are to read it (<see cref="RowNormalizer"/>).</summary>
     public JsonElement Normalize(JsonElement row, Action<string> note) =>
@@ -183,7 +184,8 @@ internal sealed record RowLayouts
 
     /// <summary>Whether a table's row of these cells names its columns.</summary>
     public bool IsHeader(string[] names) => _given is not null
-        ? names.Intersect(_given.Keys.Where(key => !key.All(char.IsDigit)).Concat(_given.Columns), AnyCase).Any()
+        ? names.Intersect(_given.Keys.Where(key => key != EveryKey && !key.All(char.IsDigit))
+            .Concat(_given.Columns), AnyCase).Any()
         : Suffice(names) || names.Contains("prompt", AnyCase);
 
     /// <summary>The columns of a header that must not be there twice, because either could be meant.</summary>
