@@ -7,8 +7,8 @@ using StackExchange.Redis;
 namespace SelfJudge.Hosting.Clustering;
 
 /// <summary>Finds a cluster's gateways by reading alone, so a console needs neither room nor the right to write.</summary>
-internal sealed class MembershipGateways(IMembershipTable members, IOptions<GatewayOptions> options)
-    : IGatewayListProvider
+internal sealed class MembershipGateways(IMembershipTable members, IOptions<GatewayOptions> options,
+    MembershipSource? postgres = null) : IGatewayListProvider
 {
     private bool _isOpen;
 
@@ -24,7 +24,10 @@ internal sealed class MembershipGateways(IMembershipTable members, IOptions<Gate
         try
         {
             if (!_isOpen)
+            {
+                postgres?.ExpectQueries();
                 await members.InitializeMembershipTableAsync(tryInitTableVersion: false);
+            }
             _isOpen = true;
             var table = await members.ReadAllAsync();
             return [.. table.Members.SelectMany(row => GatewaysOf(row.Item1))];

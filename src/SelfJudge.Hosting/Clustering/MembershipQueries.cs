@@ -5,6 +5,7 @@ namespace SelfJudge.Hosting.Clustering;
 /// <summary>The queries that Orleans' ADO.NET membership looks up by name, for our tables in PostgreSQL.</summary>
 internal static class MembershipQueries
 {
+    private const string Cleanup = "CleanupDefunctSiloEntriesKey";
     private const string Key = "Cluster, Address, Port, Generation";
     private const string IsTheSilo = $"({Key}) = (@DeploymentId, @Address, @Port, @Generation)";
     private const string IsListed = $"EXISTS (SELECT FROM selfjudge.Silos WHERE {IsTheSilo})";
@@ -40,8 +41,8 @@ internal static class MembershipQueries
         ["UpdateIAmAlivetimeKey"] = $"UPDATE selfjudge.Silos SET IAmAliveTime = @IAmAliveTime WHERE {IsTheSilo}",
         ["DeleteMembershipTableEntriesKey"] = "DELETE FROM selfjudge.Clusters WHERE Id = @DeploymentId",
         // A silo that has only just been voted dead stays, so that it and the others can read that.
-        ["CleanupDefunctSiloEntriesKey"] = $"""
-            DELETE FROM selfjudge.Silos WHERE Cluster = @DeploymentId AND Status = {(int)SiloStatus.Dead}
+        [Cleanup] = $"""
+            DELETE FROM selfjudge.Silos WHERE Cluster = @DeploymentId AND Status <> {(int)SiloStatus.Active}
             AND @IAmAliveTime > ALL (SELECT IAmAliveTime UNION
                 SELECT split_part(vote, ',', 2)::timestamptz FROM unnest(string_to_array(SuspectTimes, '|')) vote)
             """,
@@ -66,28 +67,33 @@ internal static class MembershipQueries
     {
         try
         {
-            if (await AreInstalled(source, cancellation))
+            if (await AreInstalled(source, Queries.Values, cancellation))
                 return;
             await using var command = source.CreateCommand(Migration);
             await command.ExecuteNonQueryAsync(cancellation);
         }
         catch (PostgresException e) when (e.SqlState == PostgresErrorCodes.InsufficientPrivilege)
         {
+            // The cleanup of version 0.5.0 only leaves some old rows, which is no reason to refuse a silo.
+            if (await AreInstalled(source, Queries.Values.Except([Queries[Cleanup]]), cancellation))
+                return;
             throw new IOException($"this PostgreSQL role may not update the schema selfjudge ({e.MessageText}). Have "
                 + $"its owner run the following once, and start the silo again:\n{Migration}", e);
         }
     }
 
-    private static async Task<bool> AreInstalled(NpgsqlDataSource source, CancellationToken cancellation)
+    private static async Task<bool> AreInstalled(NpgsqlDataSource source, IEnumerable<string> queries,
+        CancellationToken cancellation)
     {
         try
         {
             await using var command =
                 source.CreateCommand("SELECT ARRAY(SELECT QueryText FROM selfjudge.OrleansQuery)");
             var stored = (string[])(await command.ExecuteScalarAsync(cancellation))!;
-            return !Queries.Values.Select(WithoutBlanks).Except(stored.Select(WithoutBlanks)).Any();
+            return !queries.Select(WithoutBlanks).Except(stored.Select(WithoutBlanks)).Any();
         }
-        catch (PostgresException e) when (PostgresSchema.IsMissing(e))
+        catch (PostgresException e)
+            when (PostgresSchema.IsMissing(e) || e.SqlState == PostgresErrorCodes.InsufficientPrivilege)
         {
             return false;
         }

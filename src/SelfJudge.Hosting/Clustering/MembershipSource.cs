@@ -17,6 +17,9 @@ internal sealed class MembershipSource(NpgsqlDataSource source, bool makesTables
 
     public override string ConnectionString => source.ConnectionString;
 
+    /// <summary>Is due before each try to open the table, because the last may have failed amid its read.</summary>
+    public void ExpectQueries() => _hasQueries = false;
+
     protected override DbConnection CreateDbConnection() => source.CreateConnection();
 
     protected override async ValueTask<DbConnection> OpenDbConnectionAsync(CancellationToken cancellationToken =

@@ -23,6 +23,9 @@ public sealed record PostgresStore(DnsEndPoint Server) : ClusterStore(Server)
     // A server takes a hundred connections by default. A connection that hangs times out before its caller does.
     private const int Connections = 10, Patience = 10;
 
+    private const string ReadNothing =
+        "SELECT FROM selfjudge.Clusters, selfjudge.Silos, selfjudge.OrleansQuery LIMIT 0";
+
     private const string WriteNothing = "DELETE FROM selfjudge.States WHERE false";
 
     private const string UnsafeSettings = """
@@ -38,7 +41,7 @@ public sealed record PostgresStore(DnsEndPoint Server) : ClusterStore(Server)
         try
         {
             await using var source = Open();
-            await Execute(source, "SELECT FROM selfjudge.Clusters, selfjudge.Silos LIMIT 0", cancellation);
+            await Execute(source, ReadNothing, cancellation);
         }
         catch (PostgresException e) when (PostgresSchema.IsMissing(e))
         {
@@ -91,7 +94,7 @@ public sealed record PostgresStore(DnsEndPoint Server) : ClusterStore(Server)
     public override void Configure(ISiloBuilder silo)
     {
         var source = Open();
-        silo.UseAdoNetClustering(options => UseSource(options, source, makesTables: true));
+        silo.UseAdoNetClustering(options => UseSource(options, new(source, makesTables: true)));
         // Orleans' own provider for the directory leaves entries there of a silo that ends in order; that for states has exceptions that
         // silos cannot tell each other.
         silo.Services.AddSingleton(s => new PostgresTables(source, s.GetRequiredService<IOptions<ClusterOptions>>().Value.ClusterId,
@@ -106,7 +109,8 @@ public sealed record PostgresStore(DnsEndPoint Server) : ClusterStore(Server)
 
     public override void Configure(IClientBuilder client)
     {
-        client.Configure<AdoNetClusteringSiloOptions>(options => UseSource(options, Open(), makesTables: false));
+        client.Services.AddSingleton(_ => new MembershipSource(Open(), makesTables: false));
+        client.Services.AddOptions<AdoNetClusteringSiloOptions>().Configure<MembershipSource>(UseSource);
         client.Services.AddTransient<IMembershipTable, AdoNetClusteringTable>();
         client.Services.AddSingleton<IGatewayListProvider, MembershipGateways>();
     }
@@ -146,10 +150,10 @@ public sealed record PostgresStore(DnsEndPoint Server) : ClusterStore(Server)
         return source.Build();
     }
 
-    private static void UseSource(AdoNetClusteringSiloOptions options, NpgsqlDataSource source, bool makesTables)
+    private static void UseSource(AdoNetClusteringSiloOptions options, MembershipSource source)
     {
         options.Invariant = "Npgsql";
-        options.DataSource = new MembershipSource(source, makesTables);
+        options.DataSource = source;
     }
 
     private static async Task<object?> Execute(NpgsqlDataSource source, string sql, CancellationToken cancellation)
@@ -162,7 +166,7 @@ public sealed record PostgresStore(DnsEndPoint Server) : ClusterStore(Server)
     {
         PostgresException { SqlState: PostgresErrorCodes.InsufficientPrivilege } denied =>
             $"the user of the PostgreSQL at {Address} lacks a right: {denied.MessageText}. A silo must own or create "
-                + "the schema selfjudge, or read and write its tables; a console reads Clusters and Silos",
+                + "the schema selfjudge, or read and write its tables; a console reads Clusters, Silos and OrleansQuery",
         { SqlState: PostgresErrorCodes.DiskFull or PostgresErrorCodes.ReadOnlySqlTransaction } =>
             Describe(TroubleOf(failure)),
         { InnerException: AuthenticationException } =>

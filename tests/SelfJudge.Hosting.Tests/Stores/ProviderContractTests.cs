@@ -1,6 +1,7 @@
 using System.Net;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Npgsql;
 using Orleans.GrainDirectory;
 using Orleans.Messaging;
 using SelfJudge.Grains.Training;
@@ -131,6 +132,57 @@ public sealed class ProviderContractTests : IAsyncDisposable
         Assert.Equal(silo.ToFullString(), kept.ToFullString());
         await table.CleanupDefunctSiloEntriesAsync(then.AddDays(3));
         Assert.Empty((await table.ReadAllAsync()).Members);
+    }
+
+    [Fact(Explicit = true)]
+    public async Task PostgreSQL_forgets_every_old_silo_that_is_not_active()
+    {
+        await _store.Start("postgres");
+        await _store.Store!.Prepare(CancellationToken.None);
+        var table = _store.Client(_store.Store.Configure).GetRequiredService<IMembershipTable>();
+        await table.InitializeMembershipTableAsync(tryInitTableVersion: true);
+        foreach (var status in new[] { SiloStatus.Joining, SiloStatus.Active, SiloStatus.Stopping })
+        {
+            var silo = new MembershipEntry { SiloAddress = At((int)status).SiloAddress!, Status = status };
+            silo.SiloName = silo.HostName = "one";
+            silo.StartTime = silo.IAmAliveTime = DateTime.UnixEpoch;
+            Assert.True(await table.InsertRowAsync(silo, (await table.ReadAllAsync()).Version.Next()));
+        }
+
+        await table.CleanupDefunctSiloEntriesAsync(DateTime.UnixEpoch.AddDays(1));
+
+        Assert.Equal(SiloStatus.Active, Assert.Single((await table.ReadAllAsync()).Members).Item1.Status);
+    }
+
+    [Fact(Explicit = true)]
+    public async Task PostgreSQL_takes_a_role_that_may_not_replace_an_earlier_cleanup()
+    {
+        await _store.Start("postgres");
+        await _store.Store!.Prepare(CancellationToken.None);
+        await _store.Postgres!.Send("CREATE ROLE guest LOGIN PASSWORD 'secret'",
+            "GRANT USAGE ON SCHEMA selfjudge TO guest",
+            "UPDATE selfjudge.OrleansQuery SET QueryText = '' WHERE QueryKey LIKE 'Cleanup%'");
+        await using var guest =
+            NpgsqlDataSource.Create($"Host={_store.Postgres.Address};Username=guest;Password=secret;Database=postgres");
+
+        await MembershipQueries.Install(guest, CancellationToken.None);
+
+        await _store.Postgres.Send("UPDATE selfjudge.OrleansQuery SET QueryText = ''");
+        await Assert.ThrowsAsync<IOException>(() => MembershipQueries.Install(guest, CancellationToken.None));
+    }
+
+    [Fact(Explicit = true)]
+    public async Task PostgreSQL_gives_its_gateways_after_a_failed_read_of_the_queries()
+    {
+        await _store.Start("postgres");
+        await _store.Silo();
+        var gateways = await Gateways(_store.Store!.Configure);
+        await _store.Postgres!.Send("ALTER TABLE selfjudge.OrleansQuery RENAME QueryText TO Gone");
+        await Assert.ThrowsAsync<PostgresException>(gateways.GetGateways);
+
+        await _store.Postgres.Send("ALTER TABLE selfjudge.OrleansQuery RENAME Gone TO QueryText");
+
+        Assert.Single(await gateways.GetGateways());
     }
 
     private static GrainAddress At(int port) => new()

@@ -44,6 +44,9 @@ public sealed class StoreAccessTests : IDisposable
             "GRANT SELECT, INSERT, UPDATE, DELETE ON ALL TABLES IN SCHEMA selfjudge TO writer",
             "GRANT SELECT ON selfjudge.clusters, selfjudge.silos TO reader");
         await Refused("lacks a right: INSERT on selfjudge.Clusters", ["PGUSER=reader"], direct);
+        await postgres.Send("REVOKE SELECT ON selfjudge.orleansquery FROM PUBLIC");
+        await Refused("reads Clusters, Silos and OrleansQuery", ["PGUSER=reader"],
+            ["cluster", "status", "--cluster", $"postgres://{postgres.Address}/first"]);
 
         // Version 0.4.0 had no such table.
         await postgres.Send("DROP TABLE selfjudge.orleansquery");
