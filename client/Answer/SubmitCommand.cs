@@ -63,6 +63,7 @@ internal sealed class SubmitCommand
             own._prompts, own._columns, own._samples, own._model, own._output, own._short, own._detach, own._template,
             SeparatorOption.Create(), ThinkingOption.Create(), own._judgeTemplate, own._graders.Option,
         };
+        ImportOptions.AddTo(command);
         own._learn.AddTo(command);
         own._probe.AddTo(command);
         own._cluster.AddTo(command);
@@ -79,6 +80,8 @@ internal sealed class SubmitCommand
             (true, null) when parse.GetValue(own._short) => throw new UserError("with --detach, give --short to 'results'"),
             (true, null) when SeparatorOption.Of(parse) is not null =>
                 throw new UserError("with --detach, give --separator to 'results'"),
+            (true, null) when ImportOptions.AreGiven(parse) =>
+                throw new UserError("with --detach, give --for-import to 'results'"),
             (true, null) when own._learn.IsGiven(parse) => own.Learn(parse, cancellation),
             (true, null) => own.HandOver(parse, cancellation),
             _ => throw new UserError("--detach and --out contradict each other: 'results ID --out FILE' fetches the answers later"),
@@ -92,6 +95,9 @@ internal sealed class SubmitCommand
         var graders = _graders.ResolveForRequests(parse, cluster);
         var device = ClusterGraders.Register(_device.Resolve(parse, cluster), graders);
         var file = OutputFile.CheckUnlessPrinted(output, parse.GetValue(_prompts));
+        var import = ImportOptions.Of(parse, file);
+        // A file to import can neither be continued nor show what is doubtful, so the whole results lie beside it.
+        file = import is null ? file : $"{file}.answers.jsonl";
         var form = AnswerFile.FormOf(file, parse.GetValue(_short));
         using var prompts = await PromptFile.Open(parse.GetValue(_prompts)!, parse.GetValue(_columns), cancellation);
         var resolved = new Lazy<SubmittedModel>(() => ModelOf(parse, graders));
@@ -103,6 +109,8 @@ internal sealed class SubmitCommand
         prompts.Taught ??= model.Taught();
         var rows = prompts.Read(model).ToList();
         GraderSet.CheckRows(graders, BatchPrompt.Asked(rows));
+        if (import is not null)
+            await import.Check(rows.ToAsyncEnumerable(), prompts.Location);
         var submission = new Submission(rows.ConvertAll(row => row.ToTurns()), model, model.Sampling,
             SamplesOf(parse, model), parse.GetValue(_sampling.Seed), model.Prior, file ?? output)
         {
@@ -110,8 +118,12 @@ internal sealed class SubmitCommand
             Answers = await AnswerFile.Of(file, form, rows.ToAsyncEnumerable(), SeparatorOption.Of(parse)),
             Stream = file is null ? Terminal.Data : null,
         };
-        return await new SubmissionView(submission, file, model.Name)
+        var code = await new SubmissionView(submission, file, model.Name)
             .Run(() => Session.Open(cluster, device, parse.GetValue(CommandLineProgram.Verbose)), cancellation);
+        var results = rows.Zip(submission.StreamDone()).ToAsyncEnumerable();
+        if (import is not null && code == RunExecutor.Succeeded)
+            Console.WriteLine(await import.Write(results, prompts.Location));
+        return code;
     }
 
     // The file is read twice, to check it and to send it, so that it need not fit into memory.
@@ -147,6 +159,7 @@ internal sealed class SubmitCommand
             : OutputFile.CheckUnlessPrinted(output, parse.GetValue(_prompts)) is { } path && !File.Exists(path) ? path
             : throw new UserError($"--out {output}: with --learn, name a file that is not there yet");
         var form = AnswerFile.FormOf(file, parse.GetValue(_short));
+        var import = ImportOptions.Of(parse, file);
         await using var client = new SelfJudgeClient(cluster, device, parse.GetValue(CommandLineProgram.Verbose));
         var options = _learn.Complete(parse, new LearnOptions
         {
@@ -161,8 +174,9 @@ internal sealed class SubmitCommand
         var folder = run.Folder;
         var results = new RunResults(folder, run.Recipe);
         var code = await RunExecutor.Attend(run, detach, pages: null, cancellation);
+        var written = new ResultOutput(file, form, SeparatorOption.Of(parse), cancellation) { Import = import };
         if (file is not null && code == RunExecutor.Succeeded)
-            return await results.Fetch(new(file, form, SeparatorOption.Of(parse), cancellation), false, cancellation);
+            return await results.Fetch(written, false, cancellation);
         file ??= $"{folder.Name}-answers.csv";
         Notes.Say($"its answers: {PastedCommand.Of("results", folder.Name, "--wait", "--out", file)}");
         return code;

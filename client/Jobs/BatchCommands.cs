@@ -76,16 +76,18 @@ internal sealed class BatchCommands(ClusterAddress cluster, string id, bool take
 
     /// <summary>Writes the results that are done. A file that has the first of them gets the rest.</summary>
     /// <param name="path">Null prints them.</param>
-    public Task<int> Fetch(string? path, bool isShort, bool? keepsSeparator, bool waits,
+    public Task<int> Fetch(string? path, bool isShort, bool? keepsSeparator, ImportFile? import, bool waits,
         CancellationToken cancellation) => With(async (grains, batch) =>
     {
         if (isShort && batch.Endpoint is not null)
             throw new UserError($"--short: batch {id} holds requests of OpenAI's protocol, whose results have only one form");
+        if (import is not null)
+            await import.Check(new StoredResults(grains, batch).Prompts(), sheet: null);
         if (batch.Endpoint is not null)
             ResultLines.CheckName(path);
         var form = batch.Endpoint is null ? AnswerFile.FormOf(path, isShort) : AnswerForm.Full;
         batch = waits ? await Follow(grains, batch, Console.Error, cancellation) : batch;
-        var code = await new ResultOutput(path, form, keepsSeparator, cancellation)
+        var code = await new ResultOutput(path, form, keepsSeparator, cancellation) { Import = import }
             .Write(new StoredResults(grains, batch), id, batch.State, Pasted(cluster, "resume", id));
         if (!batch.IsActive && batch.Summary is not null)
             Notes.Say(batch.Summary);

@@ -58,21 +58,25 @@ internal static class JobsCommands
         var command = new Command("results", "Fetch a filled sheet, or the finished answers of a batch. The exit code "
             + "is 3 while some of a batch's are missing, and 1 if it has failed.")
             { batch, output, isShort, wait, SeparatorOption.Create() };
+        ImportOptions.AddTo(command);
         cluster.AddTo(command);
         command.SetAction(async (parse, cancellation) =>
         {
             var named = parse.GetValue(batch)!;
             var path = OutputFile.CheckUnlessPrinted(parse.GetValue(output)!);
             var separator = SeparatorOption.Of(parse);
+            var import = ImportOptions.Of(parse, path);
             if (await RunResults.Find(named, () => cluster.OrLocalIfUp(parse)) is { } run)
-                return await run.Fetch(
-                    new(path, AnswerFile.FormOf(path, parse.GetValue(isShort)), separator, cancellation),
-                    parse.GetValue(wait), cancellation);
+            {
+                var form = AnswerFile.FormOf(path, parse.GetValue(isShort));
+                var results = new ResultOutput(path, form, separator, cancellation) { Import = import };
+                return await run.Fetch(results, parse.GetValue(wait), cancellation);
+            }
             if (!BatchCommands.IsMeant(named) && cluster.OrLocalIfUp(parse) is null)
                 throw new UserError($"no run with results is called '{named}' here; 'runs' lists your runs. "
                     + "For a batch, start its cluster with 'selfjudge cluster up --detach', or name it with --cluster");
             return await new BatchCommands(cluster.OrLocal(parse), named, takesNewest: true)
-                .Fetch(path, parse.GetValue(isShort), separator, parse.GetValue(wait), cancellation);
+                .Fetch(path, parse.GetValue(isShort), separator, import, parse.GetValue(wait), cancellation);
         });
         return command;
     }

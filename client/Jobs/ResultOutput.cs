@@ -10,13 +10,28 @@ namespace SelfJudge.Client.Jobs;
 /// <param name="path">Null prints them.</param>
 internal sealed class ResultOutput(string? path, AnswerForm form, bool? keepsSeparator, CancellationToken cancellation)
 {
-    public bool Exists => File.Exists(path);
+    /// <summary>If it is set, it is written in place of the results.</summary>
+    public ImportFile? Import { get; init; }
+
+    public bool Exists => Import is null && File.Exists(path);
 
     /// <summary>Writes the results that are done, says how many they are, and returns the exit code.</summary>
     /// <param name="resume">The command that continues the job.</param>
-    public async Task<int> Write(IResultSource source, string job, RunState? state, string resume)
+    /// <param name="sheet">The input's file, if its rows do not tell it.</param>
+    public async Task<int> Write(IResultSource source, string job, RunState? state, string resume, string? sheet = null)
     {
         var done = source.Done;
+        if (Import is not null && (done == 0 || done < source.Total))
+        {
+            Notes.Say($"{path} is written only when all rows are done: "
+                + (state == RunState.Running ? "add --wait" : $"wait for them, or go on with: {resume}"));
+            return RunExecutor.Cancelled;
+        }
+        if (Import is not null)
+        {
+            Console.WriteLine(await Import.Write(source.Read(), sheet));
+            return RunExecutor.Succeeded;
+        }
         var file = await Append(source, job, done);
         file.Finish();
         var rest = done == source.Total || state == RunState.Failed ? ""

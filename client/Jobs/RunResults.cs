@@ -47,7 +47,8 @@ internal sealed class RunResults(RunFolder folder, Recipe recipe)
             await output.Append(_source, folder.Name, _source.Done);
         var status = await Follow(waits, cancellation);
         var resume = PastedCommand.Of("resume", folder.Path);
-        var code = await output.Write(_source, folder.Name, status?.State, resume);
+        var sheet = recipe is { Batch: null, Data.Sources: [] } ? recipe.Data.Pairs : null;
+        var code = await output.Write(_source, folder.Name, status?.State, resume, sheet);
         if (status?.State == RunState.Failed)
             throw new UserError(
                 $"run {folder.Name} failed: {status.Message}\nfix the cause, then go on with: {resume}");

@@ -54,6 +54,14 @@ public sealed partial class ExampleTests : IAsyncDisposable
         Assert.Equal("Write a label.", $"{played["prompt"]![0]!["content"]}");
         Assert.Equal(filled[81], $"{played["completions"]![0]!["text"]}".Trim());
 
+        string[] import = ["--for-import", "--with-doubtful", "--out"];
+        Assert.Contains("10 cells filled", await Succeed(["results", "shop", .. import, "shop.csv"]));
+        Assert.Equal(Plants[..81], File.ReadLines(_folder["shop.csv"]).Take(81));
+        Assert.Contains("9 cells filled", await Succeed(["results", "next", .. import, "next.csv"]));
+        await Succeed(["submit", "plants.csv", "--model", "shop", "--samples", "1", .. import, "again.csv"]);
+        Assert.Equal(File.ReadAllBytes(_folder["shop.csv"]), File.ReadAllBytes(_folder["again.csv"]));
+        await Refused("not there yet", ["results", "shop", .. import, "plants.csv"]);
+
         _folder.Write("lacking.csv", "name,plant", "Echo,rose");
         await Refused("there is no column \"colour\"", "submit", "lacking.csv", "--model", "next", "--learn", "new");
     }

@@ -14,11 +14,14 @@ internal static partial class CsvCells
 
     public static string Of(string text, char separator)
     {
-        text = FormulaGuard.IsNeeded(text) && !IsNegativeNumber(text) ? $"'{text}" : text;
+        text = Guarded(text);
         // Many readers of tabs know no quotes.
         return separator == '\t' && !text.AsSpan().ContainsAny("\t\r\n\"".AsSpan()) ? text
             : $"\"{text.Replace("\"", "\"\"", StringComparison.Ordinal)}\"";
     }
+
+    public static string Guarded(string text) =>
+        FormulaGuard.IsNeeded(text) && !IsNegativeNumber(text) ? $"'{text}" : text;
 
     private static bool IsNegativeNumber(string text) => LocalNumber().IsMatch(text)
         || text[0] == '-' && decimal.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out _);

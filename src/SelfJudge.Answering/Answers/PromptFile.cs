@@ -181,9 +181,12 @@ internal sealed partial class PromptFile(string path, string name, ColumnPaths? 
         {
             IsCut = _cut.Contains(index),
             Shape = index > 0 || Taught is null && model.Graders is null ? prompt.Shape
-                : (prompt.Shape
-                ?? new()) with
-                { IsReviewed = Taught is not null, IsScored = model.Graders is not null },
+                : (prompt.Shape ?? new()) with
+                {
+                    IsReviewed = Taught is not null,
+                    IsScored = model.Graders is not null,
+                    Source = Taught?.Fill is null || Temporary is not null ? null : Path.GetFullPath(path),
+                },
         });
 
     public void Dispose() => Temporary?.Delete(recursive: true);

@@ -40,6 +40,13 @@ internal sealed record CsvDialect(string File, char Delimiter)
     /// <exception cref="DataException">The file is no table.</exception>
     public static IEnumerable<SourceRow> Read(string file, RowLayouts layouts, Action<string>? note)
     {
+        var (dialect, header) = Of(file, layouts, note);
+        return new TableRows(file, dialect.Records(), header, layouts).Read(dialect.Delimiter, note);
+    }
+
+    /// <summary>The dialect and the header by which a file's rows are read.</summary>
+    public static (CsvDialect Dialect, TableHeader Header) Of(string file, RowLayouts layouts, Action<string>? note)
+    {
         var usual = Candidates(file).First() with { ReadsAsBefore = layouts.ReadsAsBefore };
         var (dialect, header) = (layouts.ReadsAsBefore ? null : Recognize(file, layouts))
             ?? (usual, TableHeader.First(usual.Records()));
@@ -58,7 +65,7 @@ internal sealed record CsvDialect(string File, char Delimiter)
             DropsBlanks = header.Record.IsSpaced && layouts.IsCorrected,
             HasOneColumn = header.Record.Cells.Length == 1 && dialect.Delimiter != '\t' && !layouts.ReadsAsBefore,
         };
-        return new TableRows(file, dialect.Records(), header, layouts).Read(dialect.Delimiter, note);
+        return (dialect, header);
     }
 
     public IEnumerable<TableRecord> Records()

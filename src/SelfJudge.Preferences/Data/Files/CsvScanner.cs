@@ -14,6 +14,8 @@ internal sealed class CsvScanner(string file, CsvDialect dialect) : IDisposable
     private bool _hasBegun;
     private string? _problem;
 
+    private long Position => _lines.End - _line.Length + _at;
+
     /// <summary>Null at the end of the file.</summary>
     /// <exception cref="DataException">The file is not in Unicode, or a record is too long.</exception>
     public TableRecord? Next()
@@ -41,15 +43,19 @@ internal sealed class CsvScanner(string file, CsvDialect dialect) : IDisposable
         _problem = null;
         _length = _line.Length;
         var cells = new List<string>();
+        var spans = new List<(long, long)>();
         var spaced = 0;
         for (_at = 0; _at <= _line.Length; _at++)
         {
             var hasBlank = cells.Count > 0 && _line.AsSpan(_at) is [' ', ..];
             spaced += hasBlank ? 1 : 0;
+            var start = Position;
             cells.Add(Quoted() ?? Plain()[(hasBlank && dialect.DropsBlanks ? 1 : 0)..]);
+            spans.Add((start, Position));
         }
 
-        return new TableRecord([.. cells]) { IsSpaced = spaced > 0 && spaced == cells.Count - 1, Problem = _problem };
+        var isSpaced = spaced > 0 && spaced == cells.Count - 1;
+        return new TableRecord([.. cells]) { IsSpaced = isSpaced, Problem = _problem, Spans = spans };
     }
 
     private string Plain()

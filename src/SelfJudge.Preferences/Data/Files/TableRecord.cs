@@ -20,6 +20,9 @@ internal sealed record TableRecord(string[] Cells)
     /// <summary>What is wrong with its quotes.</summary>
     public string? Problem { get; init; }
 
+    /// <summary>Where each cell stands among the characters of its text file.</summary>
+    public IReadOnlyList<(long Start, long End)> Spans { get; init; } = [];
+
     /// <summary>What its sheet shows it to be instead of data.</summary>
     public string? Skipped { get; init; }
 
@@ -54,6 +57,10 @@ internal sealed record TableShape
     /// <summary>Null unless answers can be written into a copy of the table's workbook.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public WorkbookPlace? Workbook { get; init; }
+
+    /// <summary>The file whose blank cells a batch fills; null if that is not known.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Source { get; init; }
 
     /// <summary>The columns whose names are made up, because the header leaves them blank.</summary>
     public IReadOnlyList<string> Unnamed { get; init; } = [];

@@ -17,6 +17,9 @@ internal sealed class TextLines(string file) : IDisposable
     /// <summary>The number of the line that was read last, from 1.</summary>
     public int Number { get; private set; }
 
+    /// <summary>How many characters the file has up to the end of that line, without a byte order mark.</summary>
+    public long End { get; private set; }
+
     /// <summary>The line break after it, as the file spells it.</summary>
     public string Ending { get; private set; } = "";
 
@@ -45,11 +48,13 @@ internal sealed class TextLines(string file) : IDisposable
         if (!HasMore())
             return false;
         Number++;
+        End += Ending.Length;
         for (var length = 0; HasMore() && _rest.Span[0] is not ('\r' or '\n');)
         {
             var piece = _rest.Span.IndexOfAny('\r', '\n') is >= 0 and var end ? _rest[..end] : _rest;
             _rest = _rest[piece.Length..];
             length += piece.Length;
+            End += piece.Length;
             if (length > JsonRows.MaxRowBytes)
                 throw new DataException($"{file}:{Number}: {RowFiles.TooLong}");
             if (line?.Append(piece).Length > LongLine && !_isMeasured)

@@ -13,7 +13,7 @@ internal static partial class WorkbookWriter
     public const string SheetName = "Answers";
 
     // Excel's limits. It calls a file beyond the first two damaged, and rounds longer numbers.
-    private const int MostRows = WorkbookFile.MostRows - 1, LongestText = 32_767;
+    public const int MostRows = WorkbookFile.MostRows - 1, LongestText = 32_767;
     public const double LongestWhole = 1e15;
 
     private const uint DayFormat = 14, DayAndTimeFormat = 22;
