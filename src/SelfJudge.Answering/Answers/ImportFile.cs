@@ -81,7 +81,7 @@ internal sealed class ImportFile(string path, bool withDoubtful)
         var column = Array.IndexOf(place.Columns, input.Shape.Fill);
         UsersWorkbook.CheckFormulas(file, sheet, column, input.Prompts);
         var none = new AddedColumns(place.Header, WorkbookFile.MostColumns, []);
-        return (stream, answers) => new WorkbookCopy(sheet, none, column, [.. answers.Select(CellOf)])
+        return (stream, answers) => new WorkbookCopy(sheet, none, column, input.GivenRows, [.. answers.Select(CellOf)])
             .Write(file, stream, warning => Notes.Say($"warning: {Path.GetFileName(path)}: {warning}"));
 
         NewCell CellOf(KeyValuePair<int, string> answer)

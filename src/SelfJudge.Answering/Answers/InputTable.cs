@@ -10,6 +10,9 @@ internal sealed record InputTable(List<string> Columns, TableShape Shape, bool H
     /// <summary>Earlier versions left out unnamed columns and Parquet's dates, and their files go on so.</summary>
     public List<string> EarlierColumns => [.. Columns.Except([.. Shape.Unnamed, .. Shape.Dates])];
 
+    /// <summary>The rows of its workbook that have their answer already.</summary>
+    public IEnumerable<int> GivenRows => Prompts.Where(prompt => prompt.Given is not null).Select(p => p.SheetRow);
+
     public static async Task<InputTable> Of(IAsyncEnumerable<BatchPrompt> prompts, bool keepsPrompts)
     {
         var table = new InputTable([], new TableShape(), HasErrors: false, []);

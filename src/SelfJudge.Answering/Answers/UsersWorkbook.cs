@@ -67,7 +67,8 @@ internal sealed class UsersWorkbook(string path, string[] names, InputTable inpu
         var cells = from row in input.Prompts.Zip(rows).Skip(written)
                     from name in row.First.IsAsked && input.Shape.Fill is { } fill ? _added.Union([fill]) : _added
                     select new NewCell(row.First.SheetRow, PlaceOf(name, added), row.Second.Value(name));
-        new WorkbookCopy(sheet, added, PlaceOf(input.Shape.Fill, added), [.. cells]).Write(original, stream, Warn);
+        new WorkbookCopy(sheet, added, PlaceOf(input.Shape.Fill, added), input.GivenRows, [.. cells])
+            .Write(original, stream, Warn);
         return true;
     }
 

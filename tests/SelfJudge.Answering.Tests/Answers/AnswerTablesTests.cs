@@ -4,6 +4,7 @@ using DocumentFormat.OpenXml.Packaging;
 using SelfJudge.Answering.Answers;
 using SelfJudge.Answering.Models;
 using SelfJudge.Preferences.Data;
+using SelfJudge.Preferences.Tasks;
 using SelfJudge.Tests.Shared;
 
 namespace SelfJudge.Answering.Tests.Answers;
@@ -14,6 +15,7 @@ public sealed class AnswerTablesTests : IDisposable
     private const string Job = "0123456789abcdef", Sheet = ";prompt;gain;\n;Why?;-2,5;\nk;;=A1;\n";
 
     private readonly TemporaryFolder _folder = new();
+    private TaskRecipe? _task;
 
     public void Dispose() => _folder.Dispose();
 
@@ -63,6 +65,21 @@ public sealed class AnswerTablesTests : IDisposable
         // openpyxl refuses a workbook with an empty fill.
         using var parts = SpreadsheetDocument.Open(_folder.In("out.xlsx"), isEditable: false);
         Assert.All(parts.WorkbookPart!.WorkbookStylesPart!.Stylesheet!.Fills!, fill => Assert.True(fill.HasChildren));
+    }
+
+    [Theory]
+    [InlineData("out.tsv")]
+    [InlineData("out.xlsx")]
+    public async Task An_importers_header_comes_back_as_it_was(string name)
+    {
+        _task = new() { Fill = "text", From = ["size", "size.1"] };
+        await Answer(Write("in.csv", "v3,,\nWide,High,Words\nsize,size,text\nS,M,\nL,XL,"), name, upTo: 1);
+        await Answer("in.csv", name, upTo: 2);
+
+        var rows = name == "out.tsv" ? File.ReadLines(_folder.In(name)).Select(line => line.Split('\t'))
+            : SheetValues.Load(_folder.In(name), "Answers").Records(asShown: false).Select(row => row.Cells);
+        Assert.Equal(["v3,,", "Wide,High,", "size,size,doubt", "S,M,", "L,XL,"],
+            rows.Select(cells => $"{cells[0]},{cells[1]},{cells[3]}"));
     }
 
     [Fact]
@@ -125,7 +142,7 @@ public sealed class AnswerTablesTests : IDisposable
     // Through JSON, as a cluster stores them. These tests are of new workbooks, not of copies of the input.
     private List<BatchPrompt> Prompts(string name)
     {
-        using var file = new PromptFile(_folder.In(name), name, null);
+        using var file = new PromptFile(_folder.In(name), name, null) { Taught = _task };
         return [.. file.Read(SubmittedModel.Of([])).Select(prompt => BatchPrompt.FromJson(prompt.ToJson()))
             .Select(prompt => prompt with { SheetRow = 0 })];
     }

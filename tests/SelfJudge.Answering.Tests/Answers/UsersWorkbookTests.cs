@@ -3,12 +3,13 @@ using DocumentFormat.OpenXml.Packaging;
 using DocumentFormat.OpenXml.Validation;
 using SelfJudge.Answering.Answers;
 using SelfJudge.Answering.Models;
+using SelfJudge.Preferences.Data;
 using SelfJudge.Tests.Shared;
 
 namespace SelfJudge.Answering.Tests.Answers;
 
 /// <summary>A task's results in the user's own workbook. ClosedXML is the reference.</summary>
-public sealed class UsersWorkbookTests : IDisposable
+public sealed partial class UsersWorkbookTests : IDisposable
 {
     private const string Job = "0123456789abcdef", Written = "=🌊 <b>";
 
@@ -106,19 +107,21 @@ public sealed class UsersWorkbookTests : IDisposable
     }
 
     // Through JSON, as a cluster stores them.
-    private List<BatchPrompt> Prompts()
+    private List<BatchPrompt> Prompts(Action<WorkbookPart, WorksheetPart>? edit = null)
     {
         _book.SaveAs(_folder.In("in.xlsx"));
+        using (var document = SpreadsheetDocument.Open(_folder.In("in.xlsx"), isEditable: true))
+            edit?.Invoke(document.WorkbookPart!, WorkbookFile.PartOf(document.WorkbookPart!, "Stock"));
         using var file = new PromptFile(_folder.In("in.xlsx"), "in.xlsx", null);
         file.Taught = new() { Fill = "text", From = ["name", "share"] };
         return [.. file.Read(SubmittedModel.Of([])).Select(prompt => BatchPrompt.FromJson(prompt.ToJson()))];
     }
 
-    private async Task<AnswerFile> Answer(List<BatchPrompt> prompts, int upTo)
+    private async Task<AnswerFile> Answer(List<BatchPrompt> prompts, int upTo, string answer = Written)
     {
         var file = await AnswerFile.Of(_folder.In("out.xlsx"), AnswerForm.Packed, prompts.ToAsyncEnumerable());
         var answered =
-            new PromptResult(0, Job, [], Written, 0, [], [], []) { Doubt = 70, Check = "cut off", Hash = "h1" };
+            new PromptResult(0, Job, [], answer, 0, [], [], []) { Doubt = 70, Check = "cut off", Hash = "h1" };
         var lines = prompts.ConvertAll(p => file.LineOf(p, p.IsAsked ? answered : PromptResult.Unanswered(Job, 0, p)));
         var done = file.Lines(() => null).ToList();
         Assert.Equal(lines[..done.Count], done);

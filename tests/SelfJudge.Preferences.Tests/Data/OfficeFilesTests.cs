@@ -88,6 +88,17 @@ public sealed class OfficeFilesTests : IDisposable
         Assert.Contains(message, Assert.ThrowsAny<Exception>(() => PreferenceFiles.ReadPairs(
             Write("text,label\nWhy?,So."), columns: named is null ? null : ColumnPaths.Parse(named))).Message);
 
+    [Theory]
+    [InlineData("true"), InlineData("false"), InlineData("2.5"), InlineData("[1,2]"), InlineData("""{"role":"é"}""")]
+    public void A_named_answer_may_be_any_json_value_since_the_seventh_revision(string value)
+    {
+        var file = Write($$"""{"q": "Why?", "a": {"b": {{value}} } }""", "a.jsonl");
+        var columns = ColumnPaths.Parse("prompt=q,chosen=a.b");
+
+        Assert.Equal(value, Assert.Single(PreferenceFiles.ReadPairs(file, columns: columns)).Chosen);
+        Assert.Empty(PreferenceFiles.StreamPairs(file, 0, new(), maxMalformed: 1, columns, revision: 6));
+    }
+
     [Fact]
     public void A_workbook_may_link_to_a_part_that_it_lacks()
     {

@@ -84,12 +84,8 @@ internal sealed class SheetValues
     public bool IsCovered(int row, int column) =>
         _merged[row].Any(range => range.HasColumn(column) && (range.Top, range.Left) != (row, column));
 
-    /// <summary>A column's cells that are neither blank nor totals.</summary>
-    public List<SheetCell> CellsBelow(int header, int column) =>
-        [.. from row in _rows.Keys.Where(row => row > header).Except(Structure.Totals.Select(total => total.Row))
-            from cell in _rows[row]
-            where cell.Column == column && !string.IsNullOrWhiteSpace($"{cell.Value}")
-            select cell];
+    public List<SheetCell> CellsAt(IEnumerable<int> rows, int column) =>
+        [.. rows.SelectMany(row => _rows.GetValueOrDefault(row, [])).Where(cell => cell.Column == column)];
 
     private void Add(int row, int column, Cell cell, object? value)
     {

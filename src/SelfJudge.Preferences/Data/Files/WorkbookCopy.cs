@@ -10,7 +10,9 @@ internal sealed record NewCell(int Row, int Column, JsonElement? Value);
 
 /// <summary>Copies a workbook, with new values in some cells of its table. Everything else stays as it is.</summary>
 /// <param name="fill">The column whose new texts may be numbers, dates or truth values; -1 if there is none.</param>
-internal sealed class WorkbookCopy(SheetValues sheet, AddedColumns added, int fill, List<NewCell> values)
+/// <param name="examples">The rows in which the user has filled that column.</param>
+internal sealed class WorkbookCopy(SheetValues sheet, AddedColumns added, int fill, IEnumerable<int> examples,
+    List<NewCell> values)
 {
     private readonly ILookup<int, NewCell> _values = values.ToLookup(cell => cell.Row);
     private readonly List<string> _strayTexts = [];
@@ -40,7 +42,7 @@ internal sealed class WorkbookCopy(SheetValues sheet, AddedColumns added, int fi
     private void CopySheets(WorkbookPart original, WorkbookPart copy)
     {
         var styles = new WorkbookStyles(copy);
-        var typed = new TypedAnswers(sheet.CellsBelow(added.Header, fill), new CellReader(original), styles);
+        var typed = new TypedAnswers(sheet.CellsAt(examples, fill), new CellReader(original), styles);
         var stale = new StaleFormulas(original, sheet.Name, values.Select(cell => (cell.Row, cell.Column)));
         foreach (var name in stale.Sheets.Union([sheet.Name]))
         {
