@@ -166,7 +166,8 @@ public sealed record PostgresStore(DnsEndPoint Server) : ClusterStore(Server)
     {
         PostgresException { SqlState: PostgresErrorCodes.InsufficientPrivilege } denied =>
             $"the user of the PostgreSQL at {Address} lacks a right: {denied.MessageText}. A silo must own or create "
-                + "the schema selfjudge, or read and write its tables; a console reads Clusters, Silos and OrleansQuery",
+                + "the schema selfjudge, or read and write its tables; a console reads Clusters, Silos and "
+                + "OrleansQuery",
         { SqlState: PostgresErrorCodes.DiskFull or PostgresErrorCodes.ReadOnlySqlTransaction } =>
             Describe(TroubleOf(failure)),
         { InnerException: AuthenticationException } =>

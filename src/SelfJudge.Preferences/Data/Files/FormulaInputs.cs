@@ -31,7 +31,7 @@ internal sealed partial class FormulaInputs(WorkbookPart book)
                 var name = token.Groups["name"].Value;
                 texts.AddRange([.. _names[name].Except(texts)]);
                 if (CellRange.Parse(token.Groups["range"].Value, down, across) is { } range)
-                    yield return new(token.Groups["sheet"] is { Success: true } own ? SheetOf(own.Value) : sheet, range);
+                    yield return new(token.Groups["sheet"].Value is [_, ..] own ? SheetOf(own) : sheet, range);
                 foreach (var (home, table) in _tables[name])
                     if (PartOf(table, token.Groups["part"].Value, row) is { } part)
                         yield return new(home, part);

@@ -40,7 +40,7 @@ internal sealed class SheetTable
         if (_sheet.Structure.HiddenRows.FindAll(row => row > _header && RecordAt(row).Filled > 0) is [_, ..] hidden)
             yield return $"hidden rows are read too: {hidden.Count} from row {hidden[0]} on";
         if (_sheet.Structure.Merged.Find(range => range.Top > _header && range.Bottom > range.Top) is { } merged)
-            yield return $"merged cells such as {merged} count for {(isRead ? "each" : "only the first")} of their rows";
+            yield return $"merged cells such as {merged} count for {(isRead ? "each row" : "their first row")}";
         if (_totals.Count > 0 && !isRead)
             yield return $"row {_totals.Min()} has totals, and is read like any other";
         if (_beside.Count > 0 && isRead)

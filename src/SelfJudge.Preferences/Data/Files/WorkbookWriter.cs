@@ -31,7 +31,7 @@ internal static partial class WorkbookWriter
         TableShape shape)
     {
         var header = shape.HeaderOf(columns).Select(row => row.Select(CellOf));
-        var fillsNumbers = shape.Fill is { } fill && rows.Any(row => row.Value(fill)?.ValueKind == JsonValueKind.Number);
+        var fillsNumbers = shape.Fill is { } fill && rows.Any(r => r.Value(fill)?.ValueKind == JsonValueKind.Number);
         Cell? Typed(string name, string text) => shape.Dates.Contains(name) ? DateCell(text)
             : fillsNumbers && name == shape.Fill ? NumberCell(text) : null;
         var cells = rows.Select(row => columns.Select(n => Typed(n, $"{row.Value(n)}") ?? CellOf(row.Value(n))));
