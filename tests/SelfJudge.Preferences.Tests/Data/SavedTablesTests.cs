@@ -27,6 +27,7 @@ public sealed class SavedTablesTests : IDisposable
     [InlineData(Header + "q,a,b\nprompt,rejected,chosen\nr,d,c", "a repeated header")]
     [InlineData(Header + "q,a,b\nid,prompt,chosen,rejected\n7,r,c,d", "a repeated header")]
     [InlineData(Header + "q,a,b\n# harder ones, mostly\nr,c,d", "a comment")]
+    [InlineData("```csv\n" + Header + "q,a,b\nr,c,d\n```", "the end of a code block")]
     public void A_table_gives_the_clean_files_pairs(string text, string? counted)
     {
         Assert.Equal("q a b|r c d", Pairs("a.csv", text));

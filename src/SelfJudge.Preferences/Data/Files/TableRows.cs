@@ -70,6 +70,8 @@ internal sealed class TableRows(string file, IEnumerable<TableRecord> records, T
                 row = row with { Skipped = "a further row of the header" };
             else if (record.Skipped is not null)
                 row = row with { Skipped = record.Skipped };
+            else if (layouts.ReadsSheetStructure && IsFence(record) && header.Above.Any(IsFence))
+                row = row with { Skipped = "the end of a code block" };
             else if (!layouts.ReadsAsBefore && header.Repeated(record) is { } repeated)
             {
                 _hasOtherHeader |= !Unique(repeated).SequenceEqual(names);
@@ -82,6 +84,10 @@ internal sealed class TableRows(string file, IEnumerable<TableRecord> records, T
             yield return row;
         }
     }
+
+    // A table that was copied from a chat stands between two such lines.
+    private static bool IsFence(TableRecord record) =>
+        record.Cells is [['`', '`', '`', .. var language]] && language.Trim().All(char.IsAsciiLetter);
 
     // Prompts begin with # too, so a comment is only what has too few cells to be a row.
     private bool IsComment(TableRecord record, string[] names) =>
