@@ -1,4 +1,5 @@
 using System.Text;
+using System.Text.Json;
 using SelfJudge.Preferences.Data;
 
 namespace SelfJudge.Answering.Answers;
@@ -19,10 +20,10 @@ internal sealed class CsvCopy
         _fill = input.Shape.Fill!;
         var layouts = RowLayouts.OfTable(_fill);
         (_dialect, _header) = CsvDialect.Of(file, layouts, note: null);
-        var rows = CsvDialect.Read(file, layouts, note: null).GroupBy(row => CellTexts.Of(row.Original))
+        var rows = CsvDialect.Read(file, layouts, note: null).GroupBy(row => KeyOf(row.Original))
             .ToDictionary(same => same.Key, same => new Queue<long>(same.Select(row => row.Number)));
         foreach (var prompt in input.Prompts)
-            if (rows.GetValueOrDefault(CellTexts.Of(prompt.Columns)) is { Count: > 0 } same)
+            if (rows.GetValueOrDefault(KeyOf(prompt.Columns)) is { Count: > 0 } same)
                 _numbers.Add(same.Dequeue());
             else
                 _numbers.Add(prompt.IsAsked ? throw ImportFile.Changed(file) : 0);
@@ -55,6 +56,10 @@ internal sealed class CsvCopy
         }
         writer.Write(text.AsSpan(copied));
     }
+
+    // A learning batch adds the policy's version to its rows.
+    private static string KeyOf(JsonElement? row) =>
+        JsonSerializer.Serialize(row?.ByColumn().Where(cell => !ResultColumns.Is(cell.Key, ResultColumns.Version)));
 
     // Without quotes, a cell can hold neither a tab nor a line break.
     private string CellOf(string answer) => _dialect.HasQuotes ? CsvCells.Of(answer, _dialect.Delimiter)
