@@ -3,7 +3,6 @@ using System.Text.Json;
 using SelfJudge.Preferences.Randomness;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Preferences.Settings;
-using SelfJudge.Preferences.Tasks;
 using SelfJudge.Preferences.Templates;
 
 namespace SelfJudge.Preferences.Data;
@@ -76,10 +75,11 @@ public static class PreferenceFiles
     /// <summary>Prompts that are to be answered, each with its row.</summary>
     /// <param name="isBatch">Whether a row without a prompt is given too, with its error.</param>
     internal static IEnumerable<PromptRow> StreamQuestions(string path, DataReport report, ColumnPaths? columns,
-        bool forGraders, bool isBatch = false, TaskRecipe? task = null)
+        bool forGraders, bool isBatch = false, bool isForTask = false, bool isOfEarlierTask = false)
     {
         var layouts = columns is null ? RowLayouts.OfQuestions : RowLayouts.By(columns);
-        layouts = layouts with { KeepsRows = true, IsForAnswers = isBatch, IsForTask = task is not null, Task = task };
+        layouts = layouts with { KeepsRows = true, IsForAnswers = isBatch, IsForTask = isForTask };
+        layouts = layouts with { IsOfEarlierTask = isOfEarlierTask };
         return Read<PromptRow>(path, report, 0, layouts,
             (comparisons, row) => ([.. comparisons.Select(comparison => Asked(PromptOf(comparison), row))], null),
             (row, error) => PromptRow.Of([new Turn(Role.User, "")], row) with { Error = error });
@@ -142,8 +142,8 @@ public static class PreferenceFiles
 
     /// <summary>Reads single answers in the known layouts.</summary>
     internal static IEnumerable<PromptRow> StreamExamples(string path, DataReport report, double maxMalformed,
-        TaskRecipe task) =>
-        Read<PromptRow>(path, report, maxMalformed, RowLayouts.OfExamples with { Task = task }, (comparisons, row) =>
+        RowLayouts layouts) =>
+        Read<PromptRow>(path, report, maxMalformed, layouts, (comparisons, row) =>
         {
             var made = comparisons.Select(comparison => comparison.Pairs(Draws(0, row.CleanNumber))).ToList();
             List<PromptRow> rows = [.. made.SelectMany(each => each.Pairs).Select(pair => pair.ChosenCalls is null

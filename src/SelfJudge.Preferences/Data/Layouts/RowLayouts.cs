@@ -2,7 +2,6 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Preferences.Settings;
-using SelfJudge.Preferences.Tasks;
 using SelfJudge.Preferences.Templates;
 
 namespace SelfJudge.Preferences.Data;
@@ -83,12 +82,12 @@ internal sealed record RowLayouts
 
     public RevisionRules Rules => new(Revision);
 
-    /// <summary>The task whose rows these are, once it is known.</summary>
-    public TaskRecipe? Task { get; init; }
+    /// <summary>Whether the task's run is older than <see cref="ReadsSheetStructure"/>.</summary>
+    public bool IsOfEarlierTask { get; init; }
 
     /// <summary>See <see cref="RevisionRules.ReadsSheetStructure"/>. A batch without a task gets all back.</summary>
     public bool ReadsSheetStructure =>
-        IsForTask ? Task is not { IgnoresSheetStructure: true } : Rules.ReadsSheetStructure && !IsForAnswers;
+        IsForTask ? !IsOfEarlierTask : Rules.ReadsSheetStructure && !IsForAnswers;
 
     /// <summary>Whether a system column is read in every layout, and a table's blanks after delimiters are left out.</summary>
     public bool IsCorrected

@@ -17,7 +17,7 @@ internal static class SheetRows
     /// <summary>The same by the rules of a task's run.</summary>
     public static IEnumerable<SourceRow> Whole(string path, DataReport report, TaskRecipe? task, string[] known)
     {
-        var layouts = RowLayouts.OfTable(known) with { Task = task };
+        var layouts = RowLayouts.OfTable(known) with { IsOfEarlierTask = task is { IgnoresSheetStructure: true } };
         foreach (var file in RowFiles.Find(path, report))
             foreach (var row in RowFiles.Read(file, layouts, note => report.Note(note, file)))
                 if (row.Skipped is { } reason)

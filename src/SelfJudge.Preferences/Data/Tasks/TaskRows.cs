@@ -73,7 +73,8 @@ internal sealed record TaskRows(List<PromptRow> OfExamples, List<PromptRow> OfPr
             return SheetRows.Whole(path, report, task, ["instruction"]).Select(row => Instructed(row, task, report));
         if (task.From is [var taught] && TaskRecipe.NameIn(own, taught) is { } prompt)
             columns = new() { Prompt = prompt, System = own.Find(PromptColumns.IsSystem) };
-        return PreferenceFiles.StreamQuestions(path, report, columns, forGraders, isBatch: true, task)
+        return PreferenceFiles.StreamQuestions(path, report, columns, forGraders, isBatch: true, isForTask: true,
+                task.IgnoresSheetStructure)
             .Select(row => row with { Prompt = task.WithSystem(row.Prompt) });
     }
 
@@ -93,7 +94,8 @@ internal sealed record TaskRows(List<PromptRow> OfExamples, List<PromptRow> OfPr
                 ResultColumns.AnswerOf(row.Columns) ?? throw new DataException($"{path}: there is no column "
                     + "\"answer\": name the column of the answers with --fill")));
         return (data.Columns ?? UsualColumns(path)) is { } named ? Named(named)
-            : PreferenceFiles.StreamExamples(path, report, data.MaxMalformed, task);
+            : PreferenceFiles.StreamExamples(path, report, data.MaxMalformed,
+                RowLayouts.OfExamples with { IsOfEarlierTask = task.IgnoresSheetStructure });
 
         IEnumerable<PromptRow> Named(ColumnPaths columns) =>
             Prompts(path, task, report, columns with { Chosen = "" }, true)
