@@ -142,8 +142,10 @@ internal sealed class TableRows(string file, IEnumerable<TableRecord> records, T
             .ToDictionary(name => name.Key, _ => 0);
         if (twice.Count == 0)
             return names;
-        var decisive = twice.Keys.Intersect(layouts.Decisive(names), StringComparer.OrdinalIgnoreCase);
-        if (decisive.FirstOrDefault() is { } read)
+        // Of two such columns, either could be meant.
+        var decisive = (layouts.TableColumns?.Take(1) ?? layouts.KeysOf(names))
+            .Concat(ResultColumns.AddedTo([.. names]));
+        if (twice.Keys.Intersect(decisive, StringComparer.OrdinalIgnoreCase).FirstOrDefault() is { } read)
             throw new DataException($"{file}: two columns are named \"{read}\": rename one");
         var taken = names.ToHashSet();
         return Array.ConvertAll(names, name => twice.ContainsKey(name) && twice[name]++ > 0 ? Numbered(name) : name);

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
 using SelfJudge.Preferences.Recipes;
+using SelfJudge.Preferences.Serialization;
 using SelfJudge.Preferences.Settings;
 
 namespace SelfJudge.Preferences.Data;
@@ -47,8 +48,8 @@ internal static class NamedColumns
         if (paths.NamesOnlyPrompts)
             return RowComparison.None(prompt, "no responses to compare");
         var chosen = At(row, paths.Chosen);
-        var better = takesJson && !HasTurn(chosen) ? CellTexts.Of(chosen)
-            : RowTurns.Answer(chosen, paths.Chosen, prompt);
+        var better = takesJson && chosen.ValueKind != JsonValueKind.String && !HasTurn(chosen)
+            ? JsonSerializer.Serialize(chosen, JsonStyle.Unescaped) : RowTurns.Answer(chosen, paths.Chosen, prompt);
         return paths.Rejected is null ? RowComparison.OfAnswer(prompt, better)
             : RowComparison.Of(prompt, better, RowTurns.Answer(At(row, paths.Rejected), paths.Rejected, prompt));
     }

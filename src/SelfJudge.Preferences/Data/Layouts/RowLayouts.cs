@@ -187,10 +187,6 @@ internal sealed record RowLayouts
             .Concat(_given.Columns), AnyCase).Any()
         : Suffice(names) || names.Contains("prompt", AnyCase);
 
-    /// <summary>The columns of a header that must not be there twice, because either could be meant.</summary>
-    public IEnumerable<string> Decisive(string[] names) =>
-        (TableColumns?.Take(1) ?? KeysOf(names)).Concat(ResultColumns.AddedTo([.. names]));
-
     /// <summary>Whether a row needs no more than these columns.</summary>
     public bool Suffice(string[] names) => _given is not null ? !_given.Columns.Except(names, AnyCase).Any()
         : Fits(names) || Fits(Array.ConvertAll(names, name => name.ToLowerInvariant()));
