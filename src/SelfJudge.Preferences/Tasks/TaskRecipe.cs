@@ -70,12 +70,18 @@ public sealed record TaskRecipe
 
     internal RecordFormat Format => new(From);
 
+    /// <summary>It is no key: <see cref="Under"/> sets it for the readers of rows.</summary>
+    internal bool IgnoresSheetStructure { get; private init; }
+
     /// <summary>Columns match whatever their case.</summary>
     internal static StringComparer Columns => StringComparer.OrdinalIgnoreCase;
 
     /// <summary>A row's own spelling of a column; null if it lacks it.</summary>
     internal static string? NameIn(IReadOnlyCollection<string> columns, string column) =>
         columns.Contains(column) ? column : columns.FirstOrDefault(name => Columns.Equals(name, column));
+
+    /// <summary>The task as a run of these rules reads its files.</summary>
+    internal TaskRecipe Under(RevisionRules rules) => this with { IgnoresSheetStructure = !rules.ReadsSheetStructure };
 
     /// <summary>A row as the model sees it. A single column needs no name.</summary>
     internal string RecordOf(RowCells row)

@@ -11,6 +11,7 @@ internal sealed class TableRows(string file, IEnumerable<TableRecord> records, T
     // The places of the unnamed columns that have values.
     private readonly HashSet<int> _unnamed = [];
     private readonly HashSet<string> _dates = [];
+    private List<TableRecord> _below = [];
     private bool _hasOtherHeader;
 
     public WorkbookPlace? Workbook { get; init; }
@@ -19,28 +20,42 @@ internal sealed class TableRows(string file, IEnumerable<TableRecord> records, T
     /// <exception cref="DataException">The records are no table.</exception>
     public IEnumerable<SourceRow> Read(char separator, Action<string>? note)
     {
-        if (header.IsDoubtful)
+        var isTable = layouts.TableColumns is not null;
+        if (header.IsDoubtful && !((isTable || layouts.Named is not null) && HeaderRows.AreAbove(header, records)))
             throw new DataException($"{file}:{header.Place + 1}: this row looks like the header, but what is above it "
-                + "is as wide as the table: delete the title, or name the first row's columns with --columns");
+                + "is as wide as the table: delete the title, or name the first row's columns"
+                + (isTable ? "" : " with --columns"));
+        _below = isTable && layouts.ReadsSheetStructure ? HeaderRows.Below(header, records) : [];
         if (header.Titles > 0)
             note?.Invoke($"the header is row {header.Place + 1}, and what is above it is left out as a title");
+        var names = Unique(header.Record.Names());
+        var renamed = names.Except(header.Record.Names()).ToList();
+        if (renamed.Count > 0)
+            note?.Invoke($"columns that repeat a name are called {string.Join(", ", renamed)} here");
         if (!layouts.KeepsRows)
             return Rows();
         var types = new ColumnTypes(Rows());
+        string[] columns = [.. names.Select((name, i) => name == "" ? MadeUpName(i) : name)];
         var shape = new TableShape
         {
             Separator = separator,
             Unnamed = [.. _unnamed.Select(MadeUpName)],
             Dates = [.. _dates],
-            Workbook = Workbook is null || _hasOtherHeader ? null
-                : Workbook with { Columns = [.. Workbook.Columns.Select((n, i) => n == "" ? MadeUpName(i) : n)] },
+            Workbook = Workbook is null || _hasOtherHeader ? null : Workbook with { Columns = columns },
+            Header = header.IsDoubtful || _below.Count > 0 || renamed.Count > 0 ? Written(columns) : null,
         };
         return Rows().Select(row => row with { Types = types, Shape = shape });
     }
 
+    private WrittenHeader Written(string[] columns)
+    {
+        var rows = header.Above.Where(record => record.Filled > 0).Append(header.Record).Concat(_below);
+        return new(columns, [.. rows.Select(record => record.Cells)], header.Titles);
+    }
+
     private IEnumerable<SourceRow> Rows()
     {
-        var names = Checked(header.Record.Names());
+        var names = Unique(header.Record.Names());
         var surplus = header.Titles > 0 ? header.Place : header.Above.Count(record => record.IsComment);
         foreach (var (place, record) in records.Index().Skip(header.Place))
         {
@@ -51,10 +66,16 @@ internal sealed class TableRows(string file, IEnumerable<TableRecord> records, T
             if (place == header.Place || record.Filled == 0)
                 continue;
             var row = new SourceRow(file, place + 1, null, null) { CleanNumber = place + 1 - surplus };
-            if (!layouts.ReadsAsBefore && header.Repeated(record) is { } repeated)
+            if (place <= header.Place + _below.Count)
+                row = row with { Skipped = "a further row of the header" };
+            else if (record.Skipped is not null)
+                row = row with { Skipped = record.Skipped };
+            else if (layouts.ReadsSheetStructure && IsFence(record) && header.Above.Any(IsFence))
+                row = row with { Skipped = "the end of a code block" };
+            else if (!layouts.ReadsAsBefore && header.Repeated(record) is { } repeated)
             {
-                _hasOtherHeader |= !repeated.SequenceEqual(names);
-                names = Checked(repeated);
+                _hasOtherHeader |= !Unique(repeated).SequenceEqual(names);
+                names = Unique(repeated);
                 row = row with { Skipped = "a repeated header" };
             }
             else
@@ -63,6 +84,10 @@ internal sealed class TableRows(string file, IEnumerable<TableRecord> records, T
             yield return row;
         }
     }
+
+    // A table that was copied from a chat stands between two such lines.
+    private static bool IsFence(TableRecord record) =>
+        record.Cells is [['`', '`', '`', .. var language]] && language.Trim().All(char.IsAsciiLetter);
 
     // Prompts begin with # too, so a comment is only what has too few cells to be a row.
     private bool IsComment(TableRecord record, string[] names) =>
@@ -98,19 +123,34 @@ internal sealed class TableRows(string file, IEnumerable<TableRecord> records, T
 
         var read = JsonSerializer.SerializeToElement(texts);
         var original = record.Values is null ? read : JsonSerializer.SerializeToElement(values);
-        return row with { Value = read, Original = original };
+        var covered = record.IsCovered is { } isCovered ? names.Where((_, i) => isCovered(i)) : [];
+        return row with { Value = read, Original = original, Covered = [.. covered] };
     }
 
-    // As pandas names them.
     private string MadeUpName(int place)
     {
-        var name = $"Unnamed: {place}";
+        var name = TableHeader.Unnamed(place);
         while (header.Record.Cells.Contains(name))
             name += ".1";
         return name;
     }
 
-    private string[] Checked(string[] names) =>
-        names.Where(name => name != "").CountBy(name => name).FirstOrDefault(name => name.Value > 1).Key is { } twice
-            ? throw new DataException($"{file}: two columns are named \"{twice}\": rename one") : names;
+    // As in pandas, a second "size" is "size.1".
+    private string[] Unique(string[] names)
+    {
+        var twice = names.Where(name => name != "").CountBy(name => name).Where(name => name.Value > 1)
+            .ToDictionary(name => name.Key, _ => 0);
+        if (twice.Count == 0)
+            return names;
+        // Of two such columns, either could be meant.
+        var decisive = (layouts.TableColumns?.Take(1) ?? layouts.KeysOf(names))
+            .Concat(ResultColumns.AddedTo([.. names]));
+        if (twice.Keys.Intersect(decisive, StringComparer.OrdinalIgnoreCase).FirstOrDefault() is { } read)
+            throw new DataException($"{file}: two columns are named \"{read}\": rename one");
+        var taken = names.ToHashSet();
+        return Array.ConvertAll(names, name => twice.ContainsKey(name) && twice[name]++ > 0 ? Numbered(name) : name);
+
+        string Numbered(string name) =>
+            Enumerable.Range(twice[name] - 1, names.Length).Select(number => $"{name}.{number}").First(taken.Add);
+    }
 }

@@ -41,16 +41,18 @@ internal sealed record RowLayouts
         _otherwise = otherwise;
     }
 
-    private RowLayouts(ColumnPaths columns)
+    private RowLayouts(ColumnPaths columns, int revision)
     {
         _pairs = _answers = [];
         _paths = columns;
-        _given = NamedColumns.Layout(columns);
+        _given = NamedColumns.Layout(columns, new(revision));
+        Revision = revision;
     }
 
     private RowLayouts(string[] columns)
     {
         _pairs = _answers = [];
+        TableColumns = columns;
         _given = new RowLayout("a table", columns, "no pair", (JsonElement _) => RowComparison.None([], "no pair"));
     }
 
@@ -80,6 +82,13 @@ internal sealed record RowLayouts
 
     public RevisionRules Rules => new(Revision);
 
+    /// <summary>Whether the task's run is older than <see cref="ReadsSheetStructure"/>.</summary>
+    public bool IsOfEarlierTask { get; init; }
+
+    /// <summary>See <see cref="RevisionRules.ReadsSheetStructure"/>. A batch without a task gets all back.</summary>
+    public bool ReadsSheetStructure =>
+        IsForTask ? !IsOfEarlierTask : Rules.ReadsSheetStructure && !IsForAnswers;
+
     /// <summary>Whether a system column is read in every layout, and a table's blanks after delimiters are left out.</summary>
     public bool IsCorrected
     {
@@ -107,12 +116,15 @@ internal sealed record RowLayouts
     /// <summary>A task's examples in the known layouts.</summary>
     public static RowLayouts OfExamples => Known with { KeepsRows = true, IsForTask = true };
 
+    /// <summary>Those of <see cref="OfTable"/>, of which a column to fill is the first; else null.</summary>
+    public string[]? TableColumns { get; }
+
     /// <summary>The columns that a user has named; null if layouts are told by their columns.</summary>
     public ColumnPaths? Named => _paths;
 
     /// <summary>The one that a user describes, or else those that are known.</summary>
     public static RowLayouts By(ColumnPaths? columns, int revision = Revisions.Latest) =>
-        columns is not null ? new(columns) { Revision = revision } : new(PairsOf(revision), null) { Revision = revision };
+        columns is not null ? new(columns, revision) : new(PairsOf(revision), null) { Revision = revision };
 
     /// <summary>A row as layouts are to read it (<see cref="RowNormalizer"/>).</summary>
     public JsonElement Normalize(JsonElement row, Action<string> note) =>
@@ -171,7 +183,8 @@ internal sealed record RowLayouts
 
     /// <summary>Whether a table's row of these cells names its columns.</summary>
     public bool IsHeader(string[] names) => _given is not null
-        ? names.Intersect(_given.Keys.Where(key => !key.All(char.IsDigit)).Concat(_given.Columns), AnyCase).Any()
+        ? names.Intersect(_given.Keys.Where(key => key != EveryKey && !key.All(char.IsDigit))
+            .Concat(_given.Columns), AnyCase).Any()
         : Suffice(names) || names.Contains("prompt", AnyCase);
 
     /// <summary>Whether a row needs no more than these columns.</summary>
