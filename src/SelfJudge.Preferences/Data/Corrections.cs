@@ -1,5 +1,4 @@
 using System.Text.Json;
-using SelfJudge.Preferences.Data.Tasks;
 
 namespace SelfJudge.Preferences.Data;
 

@@ -1,6 +1,5 @@
 using System.Text.Json;
 using SelfJudge.Preferences.Data;
-using SelfJudge.Preferences.Data.Tasks;
 using SelfJudge.Preferences.Records;
 using SelfJudge.Preferences.Settings;
 using SelfJudge.Preferences.Templates;

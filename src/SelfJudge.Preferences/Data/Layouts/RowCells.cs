@@ -1,15 +1,14 @@
 using System.Text.Json;
 using SelfJudge.Preferences.Serialization;
-using SelfJudge.Preferences.Tasks;
 
-namespace SelfJudge.Preferences.Data.Tasks;
+namespace SelfJudge.Preferences.Data;
 
 /// <summary>A row's cells by their columns. A JSON object would be searched for each of them.</summary>
 internal sealed class RowCells(JsonElement row)
 {
     private readonly Dictionary<string, JsonElement> _values = row.ByColumn();
 
-    private HashSet<string> Spellings => field ??= new(_values.Keys, TaskRecipe.Columns);
+    private HashSet<string> Spellings => field ??= new(_values.Keys, StringComparer.OrdinalIgnoreCase);
 
     /// <summary>A cell's text, whatever the case of its column; empty if the row lacks it.</summary>
     public string this[string column] => Find(column) switch
