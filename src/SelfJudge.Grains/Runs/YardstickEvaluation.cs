@@ -1,4 +1,5 @@
 using SelfJudge.Preferences.Data.Tasks;
+using SelfJudge.Preferences.Evaluation;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Runs.Continuing;
 using SelfJudge.Runs.Evaluation;
@@ -24,7 +25,9 @@ internal sealed class YardstickEvaluation(Recipe recipe, RunFolder run, ModelAns
         var before = await answers.Of(PairedScores.RivalOf(recipe), yardstick, row => row.Before);
         var after = await answers.Of(last.Name, yardstick, row => row.After);
         var rows = yardstick.Rows.Select((row, i) => row with { Before = before[i], After = after[i] }).ToList();
-        (yardstick with { Rows = rows }).Write(run);
+        // A run that skips its yardstick hands on the one that it got.
+        if (recipe.Continues is not { Yardstick: false })
+            (yardstick with { Rows = rows }).Write(run);
 
         var isGraded = Judge.Kind == GraderSum.Kind;
         var judge = isGraded || task is null && !yardstick.HasOracle
@@ -34,7 +37,14 @@ internal sealed class YardstickEvaluation(Recipe recipe, RunFolder run, ModelAns
             : task is not null ? Measure.ByExamples(recipe.Task!, task.HeldOut)
             : yardstick.HasOracle ? Measure.ByOracle
             : Measure.ByOwnJudge(judge!);
-        var scores = await phases.Run("yardstick", rows.Count, (i, stop) => measure.Score(rows[i], i, stop));
-        return new(measure.Name, rows, scores);
+        var scores = await Score("yardstick", measure, rows);
+        if (yardstick.Best is not { } best || !recipe.Rules.GuardsLine || measure.Name == YardstickResult.OwnJudge)
+            return scores;
+        // Its answers are scored anew, because a grader or an example may have been edited since.
+        var ofBest = rows.ConvertAll(row => row with { Before = row.Best ?? row.Before });
+        return scores with { Best = (best, await Score($"comparing with {best}", measure, ofBest)) };
     }
+
+    private async Task<PairedScores> Score(string phase, Measure measure, List<YardstickRow> rows) =>
+        new(measure.Name, rows, await phases.Run(phase, rows.Count, (i, stop) => measure.Score(rows[i], i, stop)));
 }

@@ -33,6 +33,9 @@ public sealed record YardstickResult(string Measure, int Prompts, string Earlier
     /// <summary>Names the line's best run if small losses have added up since; otherwise null.</summary>
     public string? Decline { get; init; }
 
+    /// <summary>Whether later runs are compared with an earlier, better run as well as with this one.</summary>
+    public bool IsBehindBest { get; init; }
+
     internal bool IsByOwnJudge => Measure == OwnJudge;
 
     /// <summary>Shares are shown from 0 to 100.</summary>

@@ -14,6 +14,10 @@ public sealed record Estimate(double Mean, double Low, double High)
     public static Estimate OfFew(IReadOnlyCollection<double> values) =>
         Of(values, values.Count < 2 ? 0 : StudentT.InvCDF(0, 1, values.Count - 1, 0.975));
 
+    /// <summary>The same if the mean is the most extreme of several. Each bound holds at 95 %, by Bonferroni.</summary>
+    internal static Estimate OfExtreme(IReadOnlyCollection<double> values, int means) =>
+        Of(values, StudentT.InvCDF(0, 1, values.Count - 1, 1 - 0.05 / means));
+
     /// <summary>A proportion of independent trials, with Wilson's score interval. The interval lies within [0, 1] and has a positive width
     /// even if all trials had the same outcome.</summary>
     public static Estimate OfShare(double share, int trials)

@@ -47,7 +47,7 @@ internal sealed class Takeover(RunFolder folder, Recipe recipe)
             Inheritance.After(run, earlier).Write(folder);
         // Other graders may need columns that only this run's own data has.
         if (recipe.CanBeRejected && !HasOtherGraders(earlier))
-            YardstickPrompts.After(run, earlier)?.Write(folder);
+            YardstickPrompts.After(run, earlier, recipe.Rules)?.Write(folder);
         var line = Lineage.Find(run);
         var figures = new RunFigures(run, earlier);
         var prompts = line?.Prompts ?? [.. RunResult.Load(run.Result).Examples.Select(example => example.Prompt)

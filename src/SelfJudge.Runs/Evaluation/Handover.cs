@@ -35,6 +35,10 @@ internal sealed class Handover(Recipe recipe, RunResult result, IReadOnlyList<Me
             && Watch.Distance!.Reached < earlier.Distance
         : recipe.Stages[^1].From != recipe.Continues!.Policy);
 
+    /// <summary>Whether later runs must also match an earlier one. Lowering the distance gives that up.</summary>
+    public bool IsBehindBest => recipe.Rules.GuardsLine && result.Yardstick is { IsByOwnJudge: false }
+        && scores!.IsBehind && !StepsBackOnPurpose;
+
     /// <summary>Null if a run without a control keeps its last model.</summary>
     public HandoverResult? Decide() => recipe switch
     {
@@ -53,7 +57,10 @@ internal sealed class Handover(Recipe recipe, RunResult result, IReadOnlyList<Me
         if (_target is { } target && Watch.Distance!.Reached is { } reached
             && reached > RunawayFactor * Math.Max(target, start ?? reached) + RunawayNats)
             return $"it has drifted to a distance of {reached:0} nats, for a target of {target}";
-        return result.Yardstick is null || StepsBackOnPurpose ? null : Harm.OfContinuing(scores!, result.Yardstick);
+        if (result.Yardstick is not { } measured || StepsBackOnPurpose)
+            return null;
+        return Harm.OfContinuing(scores!, measured, recipe.Rules)
+            ?? Harm.SinceBest(scores!, line.Earlier.Count(run => !run.IsRejected));
     }
 
     private HandoverResult Rejection(string harm) => new(recipe.Continues!.Policy,

@@ -1,4 +1,6 @@
 using SelfJudge.Preferences.Evaluation;
+using SelfJudge.Preferences.Settings;
+using SelfJudge.Preferences.Statistics;
 
 namespace SelfJudge.Runs.Evaluation;
 
@@ -21,9 +23,10 @@ internal static class Harm
         return Find(scores, limits, $"its score by {scores.Measure} is lower", rises);
     }
 
-    public static string? OfContinuing(PairedScores scores, YardstickResult measured)
+    public static string? OfContinuing(PairedScores scores, YardstickResult measured, RevisionRules rules)
     {
-        var limits = new Limits(CountsClearLoss: !measured.IsByOwnJudge, MostLoss: null, FewestHarmed: 4);
+        var isExcused = measured.IsByOwnJudge || rules.GuardsLine && IsSmallLossOfLikeness(scores);
+        var limits = new Limits(CountsClearLoss: !isExcused, MostLoss: null, FewestHarmed: 4);
         Rise[] rises = [RiseOf("echoes", model => model.Echoes), RiseOf("loops", model => model.Loops)];
         return Find(scores, limits, "its answers are clearly worse", rises);
 
@@ -31,6 +34,19 @@ internal static class Harm
             (int)Math.Round(scores.Rows.Count * (share(measured.After) - share(measured.Before))),
             $"its answers have drifted, as {fault} went {measured.Shares(share)}");
     }
+
+    /// <param name="runs">Among how many the best was chosen. The more, the more of its lead is luck.</param>
+    public static string? SinceBest(PairedScores scores, int runs)
+    {
+        if (scores.Best is not (var best, { AreEnough: true } paired) || IsSmallLossOfLikeness(paired))
+            return null;
+        return Estimate.OfExtreme(paired.Changes, runs).High >= 0 ? null
+            : $"its answers are clearly worse than those of {best}, the line's best run";
+    }
+
+    // Sound self-play settles on one way to write, which is a little less like the people's many.
+    private static bool IsSmallLossOfLikeness(PairedScores scores) =>
+        scores.Measure == Measure.Likeness && -scores.Change.Mean <= HarmfulLoss;
 
     private static string? Find(PairedScores scores, Limits limits, string lower, Rise[] rises)
     {

@@ -10,6 +10,9 @@ namespace SelfJudge.Runs.Evaluation;
 /// <summary>A yardstick's answers with their scores. Means leave out a row unless it has both scores.</summary>
 internal sealed record PairedScores(string Measure, List<YardstickRow> Rows, IReadOnlyList<ScorePair> Scores)
 {
+    /// <summary>The same beside the line's best run; null unless that is earlier than the rival.</summary>
+    public (string Run, PairedScores Scores)? Best { get; init; }
+
     public List<double> Before => [.. Complete.Select(pair => pair.Before!.Value)];
 
     public List<double> After => [.. Complete.Select(pair => pair.After!.Value)];
@@ -18,8 +21,12 @@ internal sealed record PairedScores(string Measure, List<YardstickRow> Rows, IRe
 
     public bool AreEnough => Count >= YardstickResult.FewestPrompts;
 
-    public Estimate Change =>
-        Count == 0 ? new(0, 0, 0) : Estimate.OfFew([.. After.Zip(Before, (after, before) => after - before)]);
+    public List<double> Changes => [.. After.Zip(Before, (after, before) => after - before)];
+
+    public Estimate Change => Count == 0 ? new(0, 0, 0) : Estimate.OfFew(Changes);
+
+    /// <summary>Whether the run has not shown that it is as good as its line's best.</summary>
+    public bool IsBehind => Best?.Scores.IsBehind ?? (!AreEnough || Change.Mean < 0);
 
     private IEnumerable<ScorePair> Complete => Scores.Where(pair => pair is { Before: not null, After: not null });
 

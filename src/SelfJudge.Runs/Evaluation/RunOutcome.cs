@@ -33,7 +33,10 @@ internal sealed class RunOutcome(Recipe recipe, RunFolder folder, IReadOnlyList<
         if (recipe.CanBeRejected && result.Task is not { HeldOut: 0 })
             result = result with { Yardstick = scores?.InLine(line!) };
         var samples = RunHistory.Find(folder)?.DriftOf(recipe);
-        var chosen = new Handover(recipe, result, _metrics, scores, line, samples).Decide();
+        var handover = new Handover(recipe, result, _metrics, scores, line, samples);
+        var chosen = handover.Decide();
+        if (handover.IsBehindBest)
+            result = result with { Yardstick = result.Yardstick! with { IsBehindBest = true } };
         if (result.Task is not null && recipe.Control is not null)
             result = result with { Task = result.Task with { Conclusion = chosen!.Conclusion } };
         return result with { Handover = chosen, IsRejected = recipe.CanBeRejected && chosen is not null };
@@ -62,7 +65,9 @@ internal sealed class RunOutcome(Recipe recipe, RunFolder folder, IReadOnlyList<
         if (!Directory.Exists(run.InStages(recipe.Stages[^1])))
             throw new RunFolderException($"the rejected weights of {run.Name} were pruned: make the run again");
         HandedOverModel.Write(run, recipe, recipe.Stages[^1].Name);
-        await Conclude(run, result with { IsRejected = false, Handover = null });
+        // Otherwise every later run would be rejected for the loss that the user has accepted.
+        var measured = result.Yardstick is null ? null : result.Yardstick with { IsBehindBest = false };
+        await Conclude(run, result with { IsRejected = false, Handover = null, Yardstick = measured });
     }
 
     // Writes a result to every file that tells of it.

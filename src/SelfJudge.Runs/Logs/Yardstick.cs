@@ -9,8 +9,9 @@ namespace SelfJudge.Runs.Logs;
 
 /// <summary>A held-out prompt, with the answers of the model that a run began with and of its own.</summary>
 /// <param name="Row">The prompt's row, for graders.</param>
+/// <param name="Best">The answer of <see cref="Yardstick.Best"/>.</param>
 internal sealed record YardstickRow(IReadOnlyList<Turn> Prompt, string? Row, ulong Seed, Completion? Before = null,
-    Completion? After = null)
+    Completion? After = null, Completion? Best = null)
 {
     public IReadOnlyList<Turn> WithRow() => [.. Prompt.SkipLast(1), Prompt[^1] with { Row = Row }];
 }
@@ -19,7 +20,9 @@ internal sealed record YardstickRow(IReadOnlyList<Turn> Prompt, string? Row, ulo
 /// The file <c>yardstick.json</c>: what every run of a line answers, with the same seeds and settings.
 /// </summary>
 /// <param name="HasOracle">Whether the prompts are those of a built-in world.</param>
-internal sealed record Yardstick(SamplingOptions Sampling, List<YardstickRow> Rows, bool HasOracle = false)
+/// <param name="Best">The line's best run; null if that made the model with which this run began.</param>
+internal sealed record Yardstick(SamplingOptions Sampling, List<YardstickRow> Rows, bool HasOracle = false,
+    string? Best = null)
 {
     private static readonly JsonSerializerOptions Json = new(JsonLines.Json)
     {

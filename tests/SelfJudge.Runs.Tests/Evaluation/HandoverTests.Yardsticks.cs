@@ -77,6 +77,24 @@ public sealed partial class HandoverTests
         Assert.Null(Paired("grader", Pairs(nearly, nearly)).InLine(line).Decline);
     }
 
+    // The one-sided p for the sleep data is 0.001416, which lies between 0.05 / 36 and 0.05 / 35.
+    [Theory, InlineData(2, 5, true), InlineData(35, 5, true), InlineData(36, 5, false), InlineData(2, 2, false)]
+    public void The_best_of_more_runs_must_lead_by_more(int runs, double kl, bool isRejected)
+    {
+        var best = Paired("grader", Pairs(Higher, Lower));
+        var day = OfDay(Paired("grader", Pairs(Lower, Lower)) with { Best = ("sunday", best) }, kl, 7, runs);
+        Assert.Equal(isRejected, $"{day.Decide()?.Conclusion}".Contains("sunday, the line's best run"));
+        Assert.Equal(kl == 5, day.IsBehindBest);
+    }
+
+    [Theory, InlineData(0.54, false), InlineData(0.56, true)]
+    public void A_guarded_line_excuses_small_losses_of_chrf_until_they_add_up(double best, bool isRejected)
+    {
+        static PairedScores From(double score) => Paired("chrF", Enumerable.Repeat(new ScorePair(score, 0.5), 9));
+        var day = OfDay(From(0.52) with { Best = ("sunday", From(best)) }, kl: 5, revision: 7, runs: 2);
+        Assert.Equal(isRejected, day.Decide() is not null);
+    }
+
     private static IEnumerable<ScorePair> Pairs(double[] before, double[] after) =>
         before.Zip(after, (one, other) => new ScorePair(one, other));
 
@@ -90,15 +108,18 @@ public sealed partial class HandoverTests
     private static Lineage Line(YardstickResult? earlier = null) =>
         new([], [new("monday", "", 0, 0, null, 5, [], earlier)], new(5, 0, 5, 1));
 
-    private static HandoverResult? Reject(PairedScores scores, double kl = 5)
+    private static HandoverResult? Reject(PairedScores scores, double kl = 5) => OfDay(scores, kl, 6, 1).Decide();
+
+    private static Handover OfDay(PairedScores scores, double kl, int revision, int runs)
     {
         var recipe = new Recipe
         {
-            Revision = 6,
+            Revision = revision,
             Continues = new() { Policy = "monday" },
             Stages = [new() { Name = "Graded", Method = StageMethod.SelfJudge, Prompts = 8, Samples = 4, Kl = kl }],
         };
         var result = Result(true, 0.5, 0.5) with { Yardstick = scores.InLine(Line()) };
-        return new Handover(recipe, result, [], scores, Line()).Decide();
+        var line = Line() with { Earlier = [.. Enumerable.Repeat(Line().Earlier[0], runs)] };
+        return new Handover(recipe, result, [], scores, line);
     }
 }
