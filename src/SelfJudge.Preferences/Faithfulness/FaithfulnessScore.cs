@@ -67,8 +67,8 @@ internal sealed record FaithfulnessScore(FaithfulnessRecipe Weights, WritingHabi
         var kinds = from fault in likely
                     where fault.Kind != FaultKind.Missing || !wrong.Contains(fault.Subject)
                     orderby fault.Kind
-                    group fault.Named by fault.Kind into kind
-                    select Describe(kind.Key, string.Join(", ", kind.Distinct().Take(SubjectsNamed)));
+                    group fault by fault.Kind into kind
+                    select Describe(kind.Key, string.Join(", ", Named(kind).Take(SubjectsNamed)));
         return string.Join("; ", kinds) is [_, ..] text ? text : null;
     }
 
@@ -81,6 +81,13 @@ internal sealed record FaithfulnessScore(FaithfulnessRecipe Weights, WritingHabi
     /// <param name="likelihood">The answer's mean log-probability per token.</param>
     public Grade GradeOf(List<Fault> faults, double likelihood) =>
         new([Weights.Likelihood * likelihood - faults.Sum(Weights.CostOf)]) { Remark = Describe(faults) };
+
+    // Such as: height, colour in “is not tall or pink”.
+    private static IEnumerable<string> Named(IEnumerable<Fault> faults) =>
+        from fault in faults
+        group fault.Subject by (fault.Quote, Unquoted: fault.Quote is null ? fault.Subject : null) into alike
+        let subjects = string.Join(", ", alike.Distinct())
+        select alike.Key.Unquoted ?? $"{subjects}{(subjects == "" ? "" : " in ")}“{alike.Key.Quote}”";
 
     private static string Describe(FaultKind kind, string subjects) => kind switch
     {

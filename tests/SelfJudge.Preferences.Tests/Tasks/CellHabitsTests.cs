@@ -1,4 +1,5 @@
 using SelfJudge.Preferences.Faithfulness;
+using SelfJudge.Preferences.Records;
 using SelfJudge.Preferences.Tasks;
 
 namespace SelfJudge.Preferences.Tests.Tasks;
@@ -67,6 +68,25 @@ public sealed class CellHabitsTests
     [InlineData("Nimbus is a pink rose rose. It grows to 60 cm and is not fragrant.", "repeated: “rose rose”")]
     public void A_note_names_the_column_and_quotes_the_phrase(string text, string? note) =>
         Assert.Equal(note, Serious(OfPlants, new(OfPlants.Format.Read(Rose), text)));
+
+    [Theory]
+    [InlineData("no", "It is red. It has no lock or lid.", false)]
+    [InlineData("yes", "It is red. It has no lock or lid.", true)]
+    [InlineData("yes", "It has no lock, but has a lid and is red.", false)]
+    [InlineData("yes", "It has a lid. It has no lock inside or a red paint.", true)]
+    public void A_negation_reaches_as_far_as_in_the_examples(string lid, string text, bool isWrong)
+    {
+        var format = new RecordFormat(["colour", "lock", "lid"]);
+        RowText[] examples =
+        [
+            new(format.Read("colour: red; lock: no; lid: no"), "It is red. It has no lock or lid."),
+            new(format.Read("colour: blue; lock: no; lid: yes"), "It is blue. It has no lock, but has a lid."),
+            new(format.Read("colour: grey; lock: yes; lid: yes"), "It is grey. It has a lock and a lid."),
+        ];
+        var faults = CellHabits.Fit(format, [.. examples, .. examples])
+            .FaultsOf($"colour: red; lock: no; lid: {lid}", text);
+        Assert.Equal(isWrong, faults.Exists(fault => fault.Kind == FaultKind.Contradicted));
+    }
 
     [Fact]
     public void A_copy_of_the_record_is_no_text() =>

@@ -13,7 +13,9 @@ internal sealed record SentencePattern(string[] Columns, string[] Denied, int Co
 internal sealed record SentencePatterns(List<SentencePattern> Patterns, List<string> Order, string? Subject,
     string Space)
 {
-    public int RankOf(Cell cell) => Order.IndexOf(cell.Column) is >= 0 and var rank ? rank : Order.Count;
+    public int RankOf(Cell cell) => RankOf(cell.Column);
+
+    public int RankOf(string column) => Order.IndexOf(column) is >= 0 and var rank ? rank : Order.Count;
 
     public bool IsSubject(Cell cell) => cell.Column == Subject;
 }

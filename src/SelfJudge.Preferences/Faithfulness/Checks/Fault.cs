@@ -21,7 +21,4 @@ internal sealed record Fault(FaultKind Kind, string Subject, double Certainty)
 
     /// <summary>The phrase around that place.</summary>
     public string? Quote { get; init; }
-
-    /// <summary>What a note says of it.</summary>
-    public string Named => Quote is null ? Subject : Subject == "" ? $"“{Quote}”" : $"{Subject} in “{Quote}”";
 }

@@ -108,12 +108,13 @@ internal sealed record Negation(Dictionary<string, NegationTarget> Targets, Hash
     private bool? Carries(Gap gap)
     {
         var isTruth = gap.Right!.Mention!.Truth is not null;
-        if (gap.Words is not [var first, .. var more])
+        if (gap.Words is not [_, .. var more])
             return isTruth && gap.Between.Count > 0 ? Carriers.Count > 0 ? true : null : false;
         if (Carriers.Contains(gap.Joint) != Breakers.Contains(gap.Joint))
             return Carriers.Contains(gap.Joint);
-        if (Carriers.Contains(first) && !Breakers.Contains(first))
-            return more.Count == 0 ? true : isTruth || more.Count == 1 ? null : false;
+        // As in "no remote control or any battery".
+        if (gap.Words.TakeLast(isTruth ? gap.Words.Count : 2).Except(Breakers).Any(Carriers.Contains))
+            return more.Count == 0 ? true : null;
         return more.Count == 0 && isTruth ? null : false;
     }
 }
