@@ -42,6 +42,8 @@ internal sealed class TaskPlanner(AlignOptions options, RecipeOverrides settings
         draft = WithStages(WithRewriting(draft, TaskJudge.Trimmed(draft.Task!, learned, learned)), data);
         var recipe = RunRecipe.Resolve(RecipeFile.With(draft, "align", settings), isPlan: false);
         AdapterLayers.Check(recipe);
+        if (!recipe.Task!.From.SequenceEqual(task.From))
+            rows = TaskRows.Read(recipe.Task.Under(Rules), recipe.Data, columns.Sheets);
         data = TaskFit.Read(recipe, rows);
         Announce(recipe, data, leftOut);
         grounding?.Announce(recipe.Task!, learned, files[0]);
@@ -125,7 +127,11 @@ internal sealed class TaskPlanner(AlignOptions options, RecipeOverrides settings
         if (settings.Has("task.rewrite") || recipe.Judge.Graders.Count > 0)
             return recipe;
         var rewriting = recipe with { Task = recipe.Task! with { Rewrite = true } };
-        return TaskJudge.Fit(rewriting, learned).Rewrites ? rewriting : recipe;
+        if (TaskJudge.Fit(rewriting, learned).Cells!.Sentences is not { } patterns)
+            return recipe;
+        // The model learns to follow its record, so that gets the order of the texts.
+        var ordered = rewriting.Task with { From = [.. recipe.Task.From.OrderBy(patterns.RankOf)] };
+        return options.From.Count > 0 ? rewriting : rewriting with { Task = ordered };
     }
 
     private Recipe WithStages(Recipe recipe, ExampleData data)

@@ -11,6 +11,9 @@ internal static class Cover
 {
     private const int BeamWidth = 12;
 
+    // A model that learns to jump ahead in its record seldom comes back for the cells in between.
+    private const double CostOfSkipping = 0.5;
+
     /// <summary>Groups that have every needed cell, and no cell twice; none if there are no such groups.</summary>
     /// <param name="groupsOf">The groups to try for the first of the cells that are left.</param>
     public static List<CellGroup> Cheapest(List<Cell> needed, Func<List<Cell>, IEnumerable<CellGroup>> groupsOf)
@@ -32,7 +35,10 @@ internal static class Cover
         public bool Takes(CellGroup next) =>
             next.Cells.Contains(Left[0]) && !Groups.Exists(taken => taken.Cells.Any(next.Cells.Contains));
 
-        public Partial With(CellGroup next) =>
-            new([.. Groups, next], Left.FindAll(cell => !next.Cells.Contains(cell)), Cost + next.Cost);
+        public Partial With(CellGroup next)
+        {
+            var skipped = Left.Take(Left.FindLastIndex(next.Cells.Contains)).Except(next.Cells).Count();
+            return new([.. Groups, next], [.. Left.Except(next.Cells)], Cost + next.Cost + CostOfSkipping * skipped);
+        }
     }
 }

@@ -9,8 +9,8 @@ internal static class Curriculum
 {
     public const int Size = Texts + Sentences;
 
-    private const int Texts = 112, Sentences = 272, MostRareWords = 1, Attempts = 6;
-    private const double AllowedOddness = 0.5;
+    private const int Texts = 128, Sentences = 224, Attempts = 6;
+    private const double AllowedOddness = 0.8;
 
     /// <summary>Whole texts and sentences that are made from the examples, with other rows' values.</summary>
     /// <param name="rows">Rows without a text. None may be held out.</param>
@@ -27,7 +27,7 @@ internal static class Curriculum
         {
             // A rare word may belong to one row, as "unfortunately" does, and be wrong beside other values.
             var plain = all.OrderBy(passage => passage.RareWords)
-                .TakeWhile((passage, rank) => passage.RareWords <= MostRareWords || 4 * rank < 3 * all.Count).ToList();
+                .TakeWhile((passage, rank) => passage.RareWords == 0 || 4 * rank < 3 * all.Count).ToList();
             return Balanced(plain, count, habits.Lexicon).Select(Vary);
         }
 
@@ -41,7 +41,7 @@ internal static class Curriculum
         }
     }
 
-    // A passage comes more often if it has a rare kind of cell, such as a seldom no or a long list.
+    // A passage comes more often if it has a rare kind of cell, such as a long list, or several of yes and no.
     private static IEnumerable<Passage> Balanced(List<Passage> passages, int count, Lexicon lexicon)
     {
         var kinds = passages.ConvertAll(passage => lexicon.Align(new(passage.Cells, "")).Mentions
@@ -49,6 +49,7 @@ internal static class Curriculum
         var uses = kinds.SelectMany(own => own).CountBy(kind => kind).ToDictionary();
         var turns = from passage in passages.Zip(kinds)
                     let interval = Math.Sqrt(2 + passage.Second.Select(kind => uses[kind]).Append(count).Min())
+                        / Math.Max(1, passage.Second.Count(kind => kind.Key.Truth is not null))
                     from turn in Enumerable.Range(0, count)
                     orderby (turn + 0.5) * interval
                     select passage.First;

@@ -47,11 +47,18 @@ internal static class ExampleSentences
         let before = text.Text[..sentence[0].Start]
         select before[before.TrimEnd().Length..];
 
-    private static List<string> OrderOf(List<AlignedText> texts) =>
-        [.. from text in texts
-            let cells = AlignedText.CellsOf(text.Segments)
-            from cell in cells.Index()
-            group (cell.Index + 0.5) / cells.Count by cell.Item.Column into column
-            orderby column.Average()
-            select column.Key];
+    // A column comes early if it usually stands before the others, wherever a text has both.
+    private static List<string> OrderOf(List<AlignedText> texts)
+    {
+        var stated = texts.ConvertAll(text => AlignedText.CellsOf(text.Segments).ConvertAll(cell => cell.Column));
+        var leads = stated.SelectMany(own =>
+            own.SelectMany((one, at) => own.Skip(at + 1), (one, later) => (one, later)))
+            .CountBy(pair => pair).ToDictionary();
+        var columns = stated.SelectMany(own => own).Distinct().ToList();
+        return [.. columns.OrderByDescending(one => columns.Sum(other => Lead(one, other) / Met(one, other)))];
+
+        double Lead(string one, string other) => 0.5 + leads.GetValueOrDefault((one, other));
+
+        double Met(string one, string other) => Lead(one, other) + Lead(other, one);
+    }
 }

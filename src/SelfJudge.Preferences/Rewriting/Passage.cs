@@ -6,7 +6,7 @@ namespace SelfJudge.Preferences.Rewriting;
 /// <summary>A text for some cells of a row, with the faults that the judge's counts find in it.</summary>
 internal sealed record Passage(IReadOnlyList<Cell> Cells, string Text, List<Fault> Faults)
 {
-    private const double UsualOddness = 0.7;
+    private const double UsualOddness = 0.7, OddnessOfRareWord = 0.3;
 
     /// <summary>Its log-probability when it was written, in nats.</summary>
     public double LogProb { get; init; }
@@ -14,7 +14,8 @@ internal sealed record Passage(IReadOnlyList<Cell> Cells, string Text, List<Faul
     public bool IsSound => !Faults.Exists(fault => fault.IsSerious);
 
     /// <summary>How unusual its wording is. A pair of words that the examples firmly avoid counts 1.</summary>
-    public double Oddness => Faults.Where(fault => !fault.IsSerious).Sum(fault => fault.Certainty);
+    public double Oddness => Faults.Where(fault => !fault.IsSerious).Sum(fault => fault.Certainty)
+        + OddnessOfRareWord * RareWords;
 
     /// <summary>Whether it is sound, and reads so much like the examples that no other text need be tried.</summary>
     public bool IsGood => IsSound && Oddness <= UsualOddness;

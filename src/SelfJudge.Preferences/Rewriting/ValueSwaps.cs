@@ -12,10 +12,12 @@ internal sealed class ValueSwaps
 {
     // Articles and prepositions are this short, and may depend on the word after them.
     private const int LongestParticle = 4, FewestOpenValues = 10;
+    private const double RenamedShare = 0.7;
 
     private readonly Lexicon _lexicon;
     private readonly Dictionary<string, List<Mention>> _values;
     private readonly HashSet<(string Before, string Word)> _pairs;
+    private readonly List<Segment> _names;
 
     /// <param name="rows">Further rows, whose values may be used too.</param>
     public ValueSwaps(Lexicon lexicon, List<RowText> examples, IEnumerable<IReadOnlyList<Cell>> rows)
@@ -25,6 +27,7 @@ internal sealed class ValueSwaps
             .SelectMany(row => lexicon.Align(new(row, "")).Mentions).Where(item => item.Truth is null)
             .GroupBy(item => item.Column)
             .ToDictionary(column => column.Key, column => column.DistinctBy(item => item.Value).ToList());
+        _names = [.. examples.SelectMany(NamesIn).DistinctBy(name => name.Mention!.Column)];
         _pairs = [.. from example in examples
                      let keys = Token.Split(example.Text, lexicon.GroupMark).ConvertAll(token => token.Key)
                      from pair in keys.Zip(keys.Skip(1))
@@ -33,7 +36,7 @@ internal sealed class ValueSwaps
 
     public RowText Vary(RowText example, CounterRandom random)
     {
-        example = random.Chance(0.5) ? WithTruthsExchanged(example, random) : example;
+        example = random.Chance(RenamedShare) ? WithTruthsRenamed(example, random) : example;
         var aligned = _lexicon.Align(example);
         var taken = aligned.Mentions.SelectMany(WordsOf).ToHashSet();
         List<(Segment Old, string New)> swaps = [];
@@ -60,26 +63,36 @@ internal sealed class ValueSwaps
         .OrderByDescending(part => part.Place.Start.Value)
         .Aggregate(text, (whole, part) => whole[..part.Place.Start] + part.New + whole[part.Place.End..]);
 
-    // "on Linux, but not on Mac" also shows how to say the reverse.
-    private RowText WithTruthsExchanged(RowText example, CounterRandom random)
+    // "on Linux, but not on Mac" also shows how to say the reverse, and the same of a third column.
+    private RowText WithTruthsRenamed(RowText example, CounterRandom random)
     {
-        var text = _lexicon.Align(example);
-        var named = text.Segments.Where(s => s.Mention is { Truth: not null } truth
-            && _lexicon.Of(truth.Column).Names.Contains(text.TextOf([s]).ToLowerInvariant())).ToList();
-        var pairs = (from yes in named
-                     from no in named
-                     where yes.Mention!.Truth == true && no.Mention!.Truth == false
-                     where char.IsUpper(yes.Token.Text[0]) == char.IsUpper(no.Token.Text[0])
-                     select (yes, no)).ToList();
-        if (pairs.Count == 0)
-            return example;
-        var (one, other) = random.Pick(pairs);
-        return new([.. example.Cells.Select(Exchanged)],
-            Replaced(example.Text, [(one.Start..one.End, other.Token.Text), (other.Start..other.End, one.Token.Text)]));
-
-        Cell Exchanged(Cell cell) => cell == one.Mention!.Cell ? cell with { Value = other.Mention!.Value }
-            : cell == other.Mention!.Cell ? cell with { Value = one.Mention.Value } : cell;
+        var named = NamesIn(example).ToList();
+        var others = example.Cells.Except(AlignedText.CellsOf(named)).Select(cell => cell.Column);
+        var free = _names.ExceptBy(others, name => name.Mention!.Column).ToList();
+        random.Shuffle(free);
+        Dictionary<Cell, Cell> cells = [];
+        List<(Range, string)> words = [];
+        foreach (var old in named)
+        {
+            if (free.Find(name => AreAlike(name, old)) is not { Mention.Column: var column } chosen)
+                return example;
+            free.Remove(chosen);
+            cells[old.Mention!.Cell] = old.Mention.Cell with { Column = column };
+            words.Add((old.Start..old.End, chosen.Token.Text));
+        }
+        return new([.. example.Cells.Select(cell => cells.GetValueOrDefault(cell, cell))],
+            Replaced(example.Text, words));
     }
+
+    private IEnumerable<Segment> NamesIn(RowText example) => _lexicon.Align(example).Sentences
+        .SelectMany(sentence => sentence.Skip(1))
+        .Where(word => word.Mention is { Truth: not null } truth && word.End == word.Token.End
+            && _lexicon.Of(truth.Column).Names.Contains(word.Key));
+
+    // Two names are of one kind if they have the same case, and follow some word in common.
+    private bool AreAlike(Segment one, Segment other) =>
+        char.IsUpper(one.Token.Text[0]) == char.IsUpper(other.Token.Text[0])
+        && _pairs.Any(pair => pair.Word == one.Key && _pairs.Contains((pair.Before, other.Key)));
 
     // An inflected neighbour agrees with the value, and a hyphen makes it part of another word.
     private bool IsFree(AlignedText text, int at) => IsVerbatim(text, text.Segments[at])

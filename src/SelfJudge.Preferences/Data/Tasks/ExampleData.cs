@@ -130,7 +130,7 @@ internal sealed class ExampleData : TrainingData
     {
         var some = Added is null ? Learned : [.. Added, .. Repeated(Added.Count)];
         var own = TaskJudge.Trimmed(_recipe.Task!, ExampleSets.Distinct(Learned), some);
-        return Added is null ? [.. own, .. TaskJudge.Variations(Card.Judge, own, this, _recipe.Seed)] : own;
+        return Added is null ? TaskJudge.WithVariations(Card.Judge, own, this, _recipe.Seed) : own;
     }
 
     private IEnumerable<TaskExample> Repeated(int added)

@@ -25,21 +25,28 @@ internal static class TaskJudge
         return judge with { Cells = cells with { Sentences = patterns } };
     }
 
-    /// <summary>What a model that rewrites learns beside the examples themselves.</summary>
+    /// <summary>The examples, and for a model that rewrites also their variations and single sentences.</summary>
     /// <param name="data">Its prompts give further values.</param>
-    public static IEnumerable<TaskExample> Variations(FaithfulnessScore judge, List<TaskExample> learned,
+    public static List<TaskExample> WithVariations(FaithfulnessScore judge, List<TaskExample> learned,
         TrainingData data, ulong seed)
     {
-        if (judge is not { Rewrites: true, Cells: { } cells })
-            return [];
+        if (judge is not { Rewrites: true, Cells: { } habits })
+            return learned;
+        var format = habits.Format;
         var rows = Enumerable.Range(0, Math.Min(FaithfulnessScore.MostExamples, data.PromptCount ?? 0))
             .Select(n => data.Prompt(n)).ExceptBy(data.HeldOutPrompts.Select(ExampleData.KeyOf), ExampleData.KeyOf)
-            .Select(prompt => cells.Format.Read(prompt[^1].Content));
-        var usual = learned[0].Prompt;
-        var examples = RowsOf(cells.Format, learned);
-        return from text in Curriculum.Of(cells, examples, rows, Seeds.Derive(seed, "variations"))
-               let record = usual[^1] with { Content = cells.Format.Write(text.Cells) }
-               select new TaskExample([.. usual.SkipLast(1), record], text.Text, Place: "", Row: null);
+            .Select(prompt => format.Read(prompt[^1].Content));
+        var varied = Curriculum.Of(habits, RowsOf(format, learned), rows, Seeds.Derive(seed, "variations"));
+        return [.. learned.Select(example => InOrder(example, example.ToDescription().In(format))),
+            .. varied.Select(text => InOrder(learned[0], text))];
+
+        // A model that has learned to follow its record need not remember which cells it has passed over.
+        TaskExample InOrder(TaskExample example, RowText text)
+        {
+            var cells = AlignedText.CellsOf(habits.Lexicon.Align(text).Segments).Union(text.Cells);
+            var record = example.Prompt[^1] with { Content = format.Write([.. cells]) };
+            return example with { Prompt = [.. example.Prompt.SkipLast(1), record], Answer = text.Text };
+        }
     }
 
     /// <summary>Some of the learned examples as the model is to write them.</summary>
