@@ -51,7 +51,7 @@ internal sealed class SubmissionView(Submission submission, string? file, string
             + (empty > 0 ? $", and {Counted(empty, "row")} {(hasOtherErrors ? "with an error" : "without a prompt")}"
             : "")
             + (_tally.Prompts > 0 && _tally.Prompts < answers ? $"; the figures are of the last {_tally.Prompts}" : ""));
-        foreach (var line in (_tally.Prompts > 0 ? _tally.Lines() : []).Concat(submission.Answers.Summary()))
+        foreach (var line in (_tally.Prompts > 0 ? _tally.Lines() : []).Concat(submission.Summary()))
             Say(line);
         Warn();
         if (submission.IsGraded && _tally.Scored == 0 && _tally.Prompts == answers)

@@ -3,6 +3,7 @@ using SelfJudge.Answering;
 using SelfJudge.Answering.Answers;
 using SelfJudge.Client.Train;
 using SelfJudge.CommandLine;
+using SelfJudge.Preferences.Tasks;
 
 namespace SelfJudge.Client.Jobs;
 
@@ -30,6 +31,8 @@ internal sealed class ResultOutput(string? path, AnswerForm form, bool? keepsSep
         if (Import is not null)
         {
             Console.WriteLine(await Import.Write(source.Read(), sheet));
+            if ((await source.FindCard())?.LeavesFactsUnchecked() == true)
+                Notes.Say($"warning: {Review.Unchecked}");
             return RunExecutor.Succeeded;
         }
         var file = await Append(source, job, done);
@@ -39,7 +42,7 @@ internal sealed class ResultOutput(string? path, AnswerForm form, bool? keepsSep
             : $"; the batch has stopped, so no more will come without: {resume}";
         await (path is null ? Console.Error : Console.Out)
             .WriteLineAsync($"{done} of {source.Total} results are {(path is null ? "done" : $"in {path}")}{rest}");
-        foreach (var line in file.Summary())
+        foreach (var line in file.Summary(await source.FindCard()))
             Notes.Say(line);
         return done < source.Total ? RunExecutor.Cancelled : RunExecutor.Succeeded;
     }

@@ -1,6 +1,8 @@
 using SelfJudge.Hosting.Sessions;
 using SelfJudge.Preferences.Evaluation;
 using SelfJudge.Preferences.Recipes;
+using SelfJudge.Preferences.Tasks;
+using SelfJudge.Runs.Logs;
 using SelfJudge.Runs.Reporting;
 
 namespace SelfJudge.Client.Train;
@@ -14,14 +16,16 @@ internal static class TaskEnding
     {
         var task = result.Task!;
         var headline = Headline.Of(result);
+        var isUnchecked = TaskLogs.CardOf(new(run), recipe)?.LeavesFactsUnchecked() ?? recipe.LeavesFactsUnchecked;
+        string[] warning = isUnchecked ? [Review.Unchecked] : [];
         var next = task.Filled > 0
-                ? $"{Amounts.Count(task.Filled, "cell")} filled, {task.ToCheck} to check: "
+                ? $"{Amounts.Count(task.Filled, "cell")} filled{(isUnchecked ? "" : $", {task.ToCheck} to check")}: "
                 + $"{PastedCommand.Of("results", run, "--out", "filled.csv")}"
             : recipe is { ChecksFaithfulness: true, Stages: [{ Spec.IsRollout: false }] }
                 ? $"self-play needs blank rows: {PastedCommand.Of("submit", "ROWS", "--model", run, "--learn", "NEW")}"
             : $"next: {PastedCommand.Of("submit", "ROWS", "--model", run, "--out", "answers.csv")}";
         return string.Join('\n', ["", .. Table(task), .. Sample(result), "",
-            $"{headline.Outcome} {headline.Remedy}".TrimEnd(), next]);
+            $"{headline.Outcome} {headline.Remedy}".TrimEnd(), .. warning, next]);
     }
 
     public static IEnumerable<string> Table(TaskResult task) => TaskTable.Of(task)

@@ -2,6 +2,7 @@ using System.Text.Json;
 using System.Text.RegularExpressions;
 using SelfJudge.Preferences.Data;
 using SelfJudge.Preferences.Data.Tasks;
+using SelfJudge.Preferences.Tasks;
 
 namespace SelfJudge.Answering.Answers;
 
@@ -141,8 +142,8 @@ internal sealed partial class AnswerFile(string? path, AnswerForm form, IReadOnl
     public void Finish() => _packed?.Finish();
 
     /// <summary>Sums up the scores and reviews of all rows in the finished file.</summary>
-    public IEnumerable<string> Summary() => path is null || Ratings.Names.Count == 0 ? []
-        : (form == AnswerForm.Full ? new RatingColumns(Shape, []) : Ratings).Summary(
+    public IEnumerable<string> Summary(TaskCard? card) => path is null || Ratings.Names.Count == 0 ? []
+        : (form == AnswerForm.Full ? new RatingColumns(Shape, []) : Ratings).Summary(card,
             form != AnswerForm.Csv ? Lines(() => null).Select(line => JsonElement.Parse(line))
             : RowFiles.DataOf(path, RowLayouts.OfTable(_job)).Select(row => row.Value.GetValueOrDefault()));
 

@@ -33,6 +33,8 @@ internal sealed class FilledSheet(RunFolder run, Recipe recipe) : IResultSource
     private TaskCard Card =>
         field ??= TaskLogs.CardOf(run, recipe) ?? throw new UserError($"{run.Examples} is gone: {Remedy}");
 
+    public ValueTask<TaskCard?> FindCard() => new(Card);
+
     public IAsyncEnumerable<BatchPrompt> Prompts() => File.Exists(Sheet)
         ? BatchPrompt.OfRows(TaskLogs.ReadRows(Sheet).Select(row => row.Row)).ToAsyncEnumerable()
         : throw new UserError($"run {run.Name} fills its sheet at its end: add --wait, or resume it if it has stopped");

@@ -1,4 +1,5 @@
 using SelfJudge.Preferences.Recipes;
+using SelfJudge.Preferences.Tasks;
 using SelfJudge.Runs.Folders;
 
 namespace SelfJudge.Answering.Answers;
@@ -15,6 +16,9 @@ internal interface IResultSource
     /// <summary>Null if the run answers no batch and fills no sheet.</summary>
     static IResultSource? Of(RunFolder run, Recipe recipe) => recipe.Batch is not null ? new LearningBatch(run, recipe)
         : recipe.Task?.Fill is not null ? new FilledSheet(run, recipe) : null;
+
+    /// <summary>That of the model which answers; null if it has no task.</summary>
+    ValueTask<TaskCard?> FindCard();
 
     /// <summary>All rows, whether they are done or not.</summary>
     IAsyncEnumerable<BatchPrompt> Prompts();

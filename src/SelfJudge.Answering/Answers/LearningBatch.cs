@@ -161,6 +161,8 @@ internal sealed class LearningBatch(RunFolder folder, Recipe recipe) : IResultSo
     public IAsyncEnumerable<(BatchPrompt Prompt, PromptResult Result)> Read(int from = 0) =>
         Results(from).Select(row => (Versioned(row.Prompt, row.Result.PolicyVersion), row.Result)).ToAsyncEnumerable();
 
+    public ValueTask<TaskCard?> FindCard() => new(Answered > 0 ? Card : null);
+
     public IAsyncEnumerable<BatchPrompt> Prompts()
     {
         var done = Done;

@@ -25,7 +25,7 @@ internal sealed class RatingColumns(TableShape shape, IReadOnlyList<string> take
     public IEnumerable<object?> ValuesOf(IEnumerable<string> cells) =>
         Names.Zip(cells, (_, cell) => cell == "" ? null : NumberOf(cell) ?? (object)cell);
 
-    public IEnumerable<string> Summary(IEnumerable<JsonElement> rows)
+    public IEnumerable<string> Summary(TaskCard? card, IEnumerable<JsonElement> rows)
     {
         var all = (from row in rows
                    let score = row.Value(_score) ?? AnswerRows.WinnerOf(row)?.Value(ResultColumns.Score)
@@ -34,7 +34,10 @@ internal sealed class RatingColumns(TableShape shape, IReadOnlyList<string> take
             yield return $"score: {all.Average(row => row.Score):0.000} on average, over "
                 + (scored == all.Count ? $"all {scored} rows" : $"the {scored} of {all.Count} rows that have one");
         var doubtful = all.Count(row => row.Doubt >= Review.WorthChecking);
-        if (shape.IsReviewed && all.Count(row => row.Doubt is not null) is > 0 and var reviewed)
+        var reviewed = shape.IsReviewed ? all.Count(row => row.Doubt is not null) : 0;
+        if (reviewed > 0 && card?.LeavesFactsUnchecked() == true)
+            yield return $"{Review.Unchecked}; sort by {Doubt} to begin";
+        else if (reviewed > 0)
             yield return $"to check: {doubtful} of {reviewed} answers; sort by {Doubt} and read "
                 + (doubtful > 0 ? _prefix + ResultColumns.Check : "the top rows anyway");
     }

@@ -31,6 +31,8 @@ internal sealed class Submission(IReadOnlyList<IReadOnlyList<Turn>> prompts, Sub
 
     public bool PlaysEveryRow => model.TournamentDoubt is null;
 
+    public IEnumerable<string> Summary() => Answers.Summary(model.Card);
+
     /// <summary>The same prompts with what their file says of them; empty if there is no file.</summary>
     public IReadOnlyList<BatchPrompt> Rows { get; init; } = [];
 

@@ -1,4 +1,5 @@
 using SelfJudge.Answering.Answers;
+using SelfJudge.Preferences.Tasks;
 
 namespace SelfJudge.Hosting;
 
@@ -8,6 +9,9 @@ internal sealed class StoredResults(IGrainFactory grains, BatchStatus batch) : I
     public int Done => batch.Done;
 
     public int Total => batch.Total;
+
+    public async ValueTask<TaskCard?> FindCard() =>
+        batch.Endpoint is null ? (await grains.PlanOf(batch)).Models[0].Model.Card : null;
 
     public IAsyncEnumerable<BatchPrompt> Prompts() => batch.Endpoint is null
         ? grains.ReadLines(batch.Input.Id).Select(BatchPrompt.FromJson) : AsyncEnumerable.Empty<BatchPrompt>();

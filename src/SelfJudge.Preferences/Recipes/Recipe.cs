@@ -122,6 +122,8 @@ public sealed record Recipe
         };
     }
 
+    internal bool LeavesFactsUnchecked => Task?.Answers == AnswerKind.Text && !ChecksFaithfulness;
+
     internal Recipe WithEach(Func<StageRecipe, StageRecipe> change) =>
         this with { Stages = [.. Stages.Select(change)] };
 

@@ -60,7 +60,7 @@ public sealed partial class UsersWorkbookTests : IDisposable
         Assert.Equal((55, true), (sheet.Column("C").Width, sheet.Cell("C8").Style.Font.Italic));
         Assert.Equal("COUNTA(Stock!C4:C8)", result.Worksheet("About").FirstCell().FormulaA1);
         Assert.Equal(input, File.ReadAllBytes(_folder.In("in.xlsx")));
-        Assert.StartsWith("to check: 2 of 2 answers", file.Summary().Single());
+        Assert.StartsWith("to check: 2 of 2 answers", file.Summary(null).Single());
         AssertValid();
     }
 
