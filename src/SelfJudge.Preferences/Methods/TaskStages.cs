@@ -29,14 +29,14 @@ internal static class TaskStages
         Name = "Self-Judge",
         Method = StageMethod.SelfJudge,
         From = sft.Name,
-        Steps = 48,
+        Steps = task.Rewrite ? 32 : 48,
         Prompts = 4,
         // A rewritten text mends more faults than further detours would.
         Samples = task.Rewrite ? 3 : 7,
         Branch = 1,
         Triplets = TripletPattern.BestAgainstFirst,
         // Of two answers that are about as good, the likelier wins, so that the model settles on one way to write.
-        Prior = new() { Weight = task.Rewrite ? 0.1 : 0.3 },
+        Prior = new() { Weight = task.Rewrite ? 0.2 : 0.3 },
         // Imitation changes only the decision in which the winner differs. DPO also moves what is right already.
         Loss = new() { NllWeight = 8 },
         Replay = 1,

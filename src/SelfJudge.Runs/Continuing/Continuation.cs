@@ -143,8 +143,10 @@ internal sealed class Continuation(RunFolder run)
     private StageRecipe NextStage(bool needsWinner)
     {
         if (!Last.Spec.IsRollout && Earlier.Task is not null)
-            return (HasJudge ? TaskStages.SelfJudge(Last, Earlier.Task) : Last with { Adapter = null })
-                with { From = Policy };
+        {
+            var next = HasJudge ? TaskStages.SelfJudge(Last, Earlier.Task) : Last with { Adapter = null };
+            return next with { From = Policy };
+        }
         if (!Last.Spec.IsRollout)
             return Usual with { From = Policy, Adapter = Earlier.AdapterOf(Last) is null ? Usual.Adapter : null };
         var stage = Last.Method == Usual.Method || Last.Spec.Loss == MethodLoss.Grpo && !needsWinner ? Last
