@@ -40,7 +40,7 @@ def contenders(options: argparse.Namespace) -> dict[str, Command]:
     plain = shutil.copytree(options.run / "adapter", options.out / "plain")
     card = json.loads((plain / "task.json").read_text())
     (plain / "task.json").write_text(json.dumps(card | {"examples": []}))
-    serve = [options.selfjudge, "serve", "--workers", options.threads, "--model"]
+    serve = [options.selfjudge, "serve", "--samples", "1", "--workers", options.threads, "--model"]
     commands = {"ours": [*serve, options.run / "adapter"], "ours without drafts": [*serve, plain]}
     for dtype in options.dtypes if options.llama_server else ():
         gguf = options.out / f"{dtype}.gguf"

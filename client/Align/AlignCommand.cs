@@ -34,7 +34,7 @@ internal sealed class AlignCommand
 
     private readonly Option<string[]> _from = new("--from")
     {
-        Description = "With --fill, the columns to write from, as in name,price. The default is all others but ids.",
+        Description = "With --fill, the columns to write from, as in name,price. By default the plan chooses.",
         AllowMultipleArgumentsPerToken = true,
     };
 

@@ -24,7 +24,8 @@ internal sealed class ServeCommand
     private readonly Option<string[]> _adapters =
         ServingOptions.Named("--adapter", "NAME=DIR also serves the model with this PEFT adapter, under this name. It may be repeated.");
     private readonly Option<int> _samples = Options.Number("--samples",
-        new SettingAttribute("The size of the tournament behind each chat answer, unless a request gives another.")
+        new SettingAttribute("The size of the tournament behind each chat answer, unless a request gives another. "
+            + "Without it, a model taught by examples rewrites a faulty answer.")
         {
             AtLeast = 1,
             AtMost = ServeOptions.MostSamples,

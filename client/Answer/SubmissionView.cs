@@ -4,6 +4,7 @@ using SelfJudge.Answering.Answers;
 using SelfJudge.Client.Train;
 using SelfJudge.Hosting.Sessions;
 using SelfJudge.Preferences.Data;
+using SelfJudge.Preferences.Data.Tasks;
 using SelfJudge.Runs.Logs;
 
 namespace SelfJudge.Client.Answer;
@@ -43,11 +44,15 @@ internal sealed class SubmissionView(Submission submission, string? file, string
         }
 
         var answers = submission.Rows.Count(row => row.IsAsked);
-        var hasOtherErrors = submission.Rows.Any(row => row.Error is not (null or PreferenceFiles.EmptyPrompt));
-        var empty = submission.Rows.Count(row => row.Error is not null);
+        var errors = submission.Rows.Select(row => row.Error).OfType<string>().ToList();
+        var kept = _count - answers - errors.Count;
+        var variants = errors.RemoveAll(error => error.StartsWith(VariantRows.Reason, StringComparison.Ordinal));
+        var hasOtherErrors = errors.Exists(error => error != PreferenceFiles.EmptyPrompt);
+        var empty = errors.Count;
         Say(Counted(answers, "answer") + (submission.PlaysEveryRow ? " by tournament" : "")
             + (file is null ? "" : $" in {file}")
-            + (answers + empty < _count ? $", {Counted(_count - answers - empty, "filled cell")} kept" : "")
+            + (kept > 0 ? $", {Counted(kept, "filled cell")} kept" : "")
+            + (variants > 0 ? $", {Counted(variants, "variant")} passed over" : "")
             + (empty > 0 ? $", and {Counted(empty, "row")} {(hasOtherErrors ? "with an error" : "without a prompt")}"
             : "")
             + (_tally.Prompts > 0 && _tally.Prompts < answers ? $"; the figures are of the last {_tally.Prompts}" : ""));

@@ -27,7 +27,7 @@ internal sealed class SubmitCommand
     private readonly Option<bool> _short = CommonOptions.Short();
     private readonly Option<int> _samples =
         CommonOptions.Samples("Completions per prompt. With --learn, as in its run. "
-        + "A model taught by examples draws five where its first is doubtful.", 16);
+        + "A model taught by examples draws five where its first is doubtful, and may then rewrite.", 16);
     private readonly Option<string?> _model =
         new("--model") { Description = "A run, a model folder or an adapter folder. The default is the newest completed run." };
     private readonly Option<string?> _output = new("--out")

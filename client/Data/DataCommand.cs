@@ -68,7 +68,10 @@ internal static class DataCommand
                 Notes.Say($"note: 'align' learns the column \"{usual.Chosen}\" as examples. To see them here, add "
                     + $"--columns prompt={usual.Prompt},chosen={usual.Chosen}");
         });
-        return new Command("data", "Work with data sets.") { inspect, DataExportCommand.Create() };
+        return new Command("data", "Work with data sets.")
+        {
+            inspect, DataExportCommand.Create(), DataPickCommand.Create(),
+        };
 
         void Inspect(ParseResult parse, string[] paths)
         {

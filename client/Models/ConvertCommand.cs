@@ -6,7 +6,9 @@ using SelfJudge.CommandLine;
 using SelfJudge.Hosting.Sessions;
 using SelfJudge.Modeling.Checkpoints;
 using SelfJudge.Modeling.Gguf;
+using SelfJudge.Preferences.Tasks;
 using SelfJudge.Runs.Folders;
+using SelfJudge.Runs.Logs;
 using SelfJudge.Runs.Models;
 
 namespace SelfJudge.Client.Models;
@@ -22,6 +24,11 @@ internal static class ConvertCommand
         {
             Description = "Merge the adapter into the weights. Otherwise it is written to adapter/ beside them.",
         };
+        var adapterOnly = new Option<bool>("--adapter-only") { Description = "Write the adapter without its base." };
+        var withExamples = new Option<bool>("--with-examples")
+        {
+            Description = "Keep a task's examples, their rare words and local paths. Do not share such a copy.",
+        };
         var format = Options.Choice("--format", "A Hugging Face folder, or one GGUF file for llama.cpp with the adapter merged.",
             ["safetensors", "gguf"], "safetensors");
         var dtype = Options.Choice("--dtype", "The type of the weights that are written; q8_0 is for GGUF.", ["f32", "bf16", "q8_0"],
@@ -32,13 +39,17 @@ internal static class ConvertCommand
         var strength = StrengthOption.Create();
         var command = new Command("convert", "Write a model as a Hugging Face folder or a GGUF file.")
         {
-            model, adapter, strength, merge, format, dtype, maxShardSize, output,
+            model, adapter, strength, merge, adapterOnly, withExamples, format, dtype, maxShardSize, output,
         };
         command.SetAction(parse =>
         {
             var isGguf = parse.GetValue(format) == "gguf";
             var type = parse.GetValue(dtype);
             var shard = parse.GetValue(maxShardSize);
+            var isAlone = parse.GetValue(adapterOnly);
+            if (isAlone && (isGguf || parse.GetValue(merge) || type != "f32" || shard is not null))
+                throw new UserError("--adapter-only writes no base model: leave out --merge, --format, --dtype and "
+                    + "--max-shard-size");
             if (type == "q8_0" && !isGguf)
                 throw new UserError("--dtype q8_0 is a type of GGUF: add --format gguf");
             if (isGguf && shard is not null)
@@ -57,12 +68,23 @@ internal static class ConvertCommand
                     $"--model {parse.GetValue(model)} has an adapter already: name its base model to use --adapter {given}");
             if (onTop is null && parse.GetValue(merge))
                 throw new UserError("--merge: there is no adapter to merge; name one with --adapter DIR");
+            if (onTop is null && isAlone)
+                throw new UserError("--adapter-only: there is no adapter; name one with --adapter DIR");
+            var task = TaskOf(onTop ?? folder, parse.GetValue(withExamples));
             var factor = parse.GetValue(strength) is { } asked ? AdapterStrength.Checked(asked, onTop is not null, folder) : 1;
             var ggufType = type switch { "q8_0" => GgufType.Q8, "bf16" => GgufType.Bf16, _ => GgufType.F32 };
             if (isGguf)
-                GgufExport.Write(folder, onTop, ggufType, target, factor);
+                GgufExport.Write(folder, onTop, ggufType, target, factor, task);
+            else if (isAlone)
+                ModelConversion.ConvertAdapter(folder, onTop!, target, factor, task);
             else
-                ModelConversion.Convert(folder, onTop, parse.GetValue(merge), type == "bf16", target, shard ?? long.MaxValue, factor);
+                ModelConversion.Convert(folder, onTop, parse.GetValue(merge), type == "bf16", target,
+                    shard ?? long.MaxValue, factor, task);
+            if (task is not null)
+                TaskExportNotes.Say(task, TaskFile.Find(onTop ?? folder)!, target, isGguf);
+            if (isAlone && AdapterFolder.BaseOf(target) is (var name, null))
+                Notes.Say($"note: its base is the folder {name}. Where that lies elsewhere, correct "
+                    + "base_model_name_or_path in adapter_config.json");
             foreach (var loss in isGguf ? GgufExport.Losses(folder) : [])
                 Notes.Say($"note: {loss}");
             if (ProbeFile.Find(onTop ?? folder) is { } probe)
@@ -71,9 +93,18 @@ internal static class ConvertCommand
             else if (factor != 1)
                 Notes.Say("note: the copy also judges at this strength. For best of N, ask the original with --strength");
             var added = onTop is null ? "" : isGguf || parse.GetValue(merge) ? $" with {onTop} merged" : $" and, in adapter/, {onTop}";
-            Console.WriteLine($"{folder}{added}{AdapterStrength.Suffix(factor)} in {target}, {type}");
+            var written = isAlone ? onTop : folder + added;
+            Console.WriteLine($"{written}{AdapterStrength.Suffix(factor)} in {target}, {type}");
         });
         return command;
+    }
+
+    private static TaskExport? TaskOf(string folder, bool withExamples)
+    {
+        if (TaskFile.Find(folder) is null || DialogueTemplates.RunOf(folder) is not { } run)
+            return TaskExport.Of(folder, withExamples);
+        var examples = TaskLogs.ReadExamples(run).ConvertAll(e => new DraftExample(e.Prompt[^1].Content, e.Answer));
+        return TaskExport.Of(folder, withExamples, run.LoadRecipe(), examples);
     }
 
     private static (string Model, string? Adapter) Resolve(string named)

@@ -9,6 +9,7 @@ internal static class Examples
         "align --model model --data sheet.csv --fill description --out run",
         "doctor",
         "data inspect --data pairs.jsonl --model model",
+        "data pick sheet.csv --fill description --out to-write.csv",
         "data export run --out pairs.jsonl",
         "recipes list",
         "recipes show graded",

@@ -21,6 +21,7 @@ internal static class OptionGroups
         ["chat"] = "--model --strength --max-new-tokens",
         ["serve"] = "--model --samples --strength --listen",
         ["submit"] = "--model --samples --out --learn --detach",
+        ["results"] = "--out --short --wait --for-import",
         ["compare"] = "--prompts --judge --grader --out",
         ["evaluate ifeval"] = "--model --baseline --out",
         ["evaluate alpaca"] = "--model --judge --out",
@@ -28,6 +29,7 @@ internal static class OptionGroups
         ["evaluate mt-bench"] = "--model --questions --judge --out",
         ["judge"] = "--model --prompt --a --b",
         ["score"] = "--model --adapter --data --out",
+        ["convert"] = "--model --merge --adapter-only --format --out",
         ["cluster up"] = "--silos --devices --detach --open --port",
         ["silo"] = SiloCommand.MainOptions,
     };
@@ -37,10 +39,11 @@ internal static class OptionGroups
     [
         ("demo", "Training", "--seed --seeds --all --judge-form"),
         ("demo", "With a chat model", "--model --align --questions --validation --set"),
-        ("align", "With examples", "--from --system"),
+        ("align", "With examples", "--from --system --whole-texts"),
         ("data inspect", "Trying a grader", "--grader --rows --samples --max-new-tokens"),
         ("serve", "Serving",
             "--name --host --port --api-key-env --allow-origin --keep --max-requests --request-timeout"),
+        ("convert", "Contents", "--adapter --strength --with-examples --dtype --max-shard-size"),
         ("score", "Loss", "--loss --beta"),
     ];
 

@@ -7,7 +7,7 @@ using SelfJudge.Runs.Reporting;
 
 namespace SelfJudge.Client.Train;
 
-/// <summary>The at most 20 lines with which a run from examples ends.</summary>
+/// <summary>The few lines with which a run from examples ends.</summary>
 internal static class TaskEnding
 {
     private const int Width = 80, LabelWidth = 12, LinesOfText = 3;
@@ -25,7 +25,7 @@ internal static class TaskEnding
                 ? $"self-play needs blank rows: {PastedCommand.Of("submit", "ROWS", "--model", run, "--learn", "NEW")}"
             : $"next: {PastedCommand.Of("submit", "ROWS", "--model", run, "--out", "answers.csv")}";
         return string.Join('\n', ["", .. Table(task), .. Sample(result), "",
-            $"{headline.Outcome} {headline.Remedy}".TrimEnd(), .. warning, next]);
+            WordWrap.Of($"{headline.Outcome} {headline.Remedy}".TrimEnd(), Width), .. warning, next]);
     }
 
     public static IEnumerable<string> Table(TaskResult task) => TaskTable.Of(task)

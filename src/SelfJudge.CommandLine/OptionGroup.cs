@@ -9,7 +9,7 @@ internal sealed record OptionGroup(string Title, IReadOnlyList<HelpRow> Rows)
     public static IReadOnlyList<(string Title, string Names)> Topics { get; } =
     [
         ("Input and output", "--columns --questions --answers --judgments --references --gamed --limit "
-            + "--max-length --short --separator --json"),
+            + "--max-length --short --separator --for-import --with-doubtful --json"),
         ("Training", "--kl --top-layers --recipe --set --print --jsft --lora --epochs"),
         ("Model", "--adapter --strength --strength-b --template --no-template --thinking"),
         ("Sampling", "--samples --max-new-tokens --temperature --top-p --top-k --min-p --seed --stop --json-schema "

@@ -20,8 +20,7 @@ public sealed partial class ExampleTests
 
         Assert.Contains("1 corrected, 1 confirmed, 8 unchecked, 80 written by you", said);
         Assert.Equal(82, Rows("next/examples.jsonl").Count);
-        var examples = JsonNode.Parse(File.ReadAllText(_folder["next/adapter/task.json"]))!["judge"]!["habits"]!;
-        Assert.Equal(66, (int)examples["kept"]!["examples"]!);
+        Assert.Equal(CountedBy("shop", "a tall") + 1, CountedBy("next", "a tall"));
         Assert.Equal(Cells("next/answers.jsonl", "answer")[..16], Cells("next/answers.jsonl", "answer")[16..]);
         Assert.Contains("only blank cells are filled", await Succeed("results", "next", "--out", "same.csv"));
         Assert.Equal(3, (await Succeed("show", "next")).Split('\n').Count(line => line.Contains("; plant: ")));
@@ -70,6 +69,12 @@ public sealed partial class ExampleTests
             Assert.Contains($"on 2 of 2 prompts: {scores}",
                 await Succeed("compare", side, "b.csv", "--prompts", "b.csv",
                 "--grader", "exact", "--out", $"{side}.jsonl"));
+    }
+
+    private int CountedBy(string run, string phrase)
+    {
+        var card = JsonNode.Parse(File.ReadAllText(_folder[$"{run}/adapter/task.json"]))!;
+        return (int?)card["judge"]!["cells"]!["phrasing"]!["phrases"]![phrase] ?? 0;
     }
 
     // Changes the last answer, confirms the one before it, and reverses the rows.

@@ -42,23 +42,24 @@ public sealed partial class ExampleTests : IAsyncDisposable
         // The columns are reversed and in capitals, and the first row has its label.
         _folder.Write("later.csv", Plants[81..91].Prepend(Plants[0].ToUpperInvariant())
             .Select((row, i) => (i == 1 ? "mine" : "") + string.Join(',', row.Split(',').Reverse())));
-        await Succeed("submit", "later.csv", "--model", "shop/adapter", "--samples", "1", "--short", "--out",
-            "a.jsonl");
+        await Succeed("submit", "later.csv", "--model", "shop/adapter", "--short", "--out", "a.jsonl");
         Assert.Equal(["mine", .. filled[81..]], Cells("a.jsonl", "LABEL"));
-        await Succeed("submit", "later.csv", "--model", "shop/checkpoints/step-5", "--short", "--out", "c.jsonl");
-        Assert.Equal("mine", Cells("c.jsonl", "LABEL")[0]);
+        await Succeed("submit", "later.csv", "--model", "shop/checkpoints/step-5", "--samples", "1", "--short",
+            "--out", "c.jsonl");
+        var greedy = Cells("c.jsonl", "LABEL");
+        Assert.Equal("mine", greedy[0]);
 
         await Succeed("submit", "later.csv", "--model", "shop", "--learn", "next", "--out", "b.jsonl");
         Assert.Equal("mine", Cells("b.jsonl", "answer")[0]);
         var played = Rows("b.jsonl")[1];
         Assert.Equal("Write a label.", $"{played["prompt"]![0]!["content"]}");
-        Assert.Equal(filled[81], $"{played["completions"]![0]!["text"]}".Trim());
+        Assert.Equal(greedy[1], $"{played["completions"]![0]!["text"]}".Trim());
 
         string[] import = ["--for-import", "--with-doubtful", "--out"];
         Assert.Contains("10 cells filled", await Succeed(["results", "shop", .. import, "shop.csv"]));
         Assert.Equal(Plants[..81], File.ReadLines(_folder["shop.csv"]).Take(81));
         Assert.Contains("9 cells filled", await Succeed(["results", "next", .. import, "next.csv"]));
-        await Succeed(["submit", "plants.csv", "--model", "shop", "--samples", "1", .. import, "again.csv"]);
+        await Succeed(["submit", "plants.csv", "--model", "shop", .. import, "again.csv"]);
         Assert.Equal(File.ReadAllBytes(_folder["shop.csv"]), File.ReadAllBytes(_folder["again.csv"]));
         await Refused("not there yet", ["results", "shop", .. import, "plants.csv"]);
 

@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using SelfJudge.Preferences.Data;
+using SelfJudge.Preferences.Records;
 
 namespace SelfJudge.Answering.Answers;
 
@@ -59,7 +60,8 @@ internal sealed class CsvCopy
 
     // A learning batch adds the policy's version to its rows.
     private static string KeyOf(JsonElement? row) =>
-        JsonSerializer.Serialize(row?.ByColumn().Where(cell => !ResultColumns.Is(cell.Key, ResultColumns.Version)));
+        JsonSerializer.Serialize(row is null ? null
+            : RowCells.ByColumn(row.Value).Where(cell => !ResultColumns.Is(cell.Key, ResultColumns.Version)));
 
     // Without quotes, a cell can hold neither a tab nor a line break.
     private string CellOf(string answer) => _dialect.HasQuotes ? CsvCells.Of(answer, _dialect.Delimiter)

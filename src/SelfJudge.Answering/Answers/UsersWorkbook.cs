@@ -75,7 +75,7 @@ internal sealed class UsersWorkbook(string path, string[] names, InputTable inpu
     /// <exception cref="UserError">An answer would replace a formula.</exception>
     public static void CheckFormulas(string file, SheetValues sheet, int column, IEnumerable<BatchPrompt> prompts)
     {
-        if (prompts.FirstOrDefault(p => p.IsAsked && sheet.BlankFormulas.Contains((p.SheetRow, column))) is { } row)
+        if (prompts.FirstOrDefault(p => p.IsAsked && sheet.Formulas.Contains((p.SheetRow, column))) is { } row)
             throw new UserError($"{file}: the cell {CellRange.Address(row.SheetRow, column)} looks blank, but has a "
                 + "formula: clear such cells, or write the results as .csv");
     }

@@ -62,12 +62,15 @@ internal static class DialogueTemplates
     }
 
     /// <summary>The recipe by which a folder such as RUN/final or RUN/stages/NAME was taught; null for any other folder.</summary>
-    public static Recipe? OfRun(string folder)
+    public static Recipe? OfRun(string folder) => RunOf(folder)?.LoadRecipe();
+
+    /// <summary>The run that such a folder belongs to.</summary>
+    public static RunFolder? RunOf(string folder)
     {
         var parent = Path.GetDirectoryName(Path.GetFullPath(folder).TrimEnd(Path.DirectorySeparatorChar));
         var run = parent is null ? null
             : new RunFolder(Path.GetFileName(parent) is "stages" or CheckpointExport.Folder ? Path.GetDirectoryName(parent)! : parent);
         return run is not null && (run.Path != parent || RunId.NameOf(folder) is "final" or "adapter") && RunMarker.IsRun(run)
-            && File.Exists(run.Recipe) ? run.LoadRecipe() : null;
+            && File.Exists(run.Recipe) ? run : null;
     }
 }

@@ -61,7 +61,7 @@ internal static class NamedModel
 
     /// <summary>Whether a model on this disk has learned a task from examples. This downloads nothing.</summary>
     public static bool HasTask(string? named) => (named ?? FindNewestRun()) is { } path
-        && (File.Exists(Path.Combine(CheckpointExport.FolderOf(path) ?? path, TaskFile.Name))
+        && (File.Exists(Path.Combine(CheckpointExport.FolderOf(path) ?? LocalPaths.OfFile(path), TaskFile.Name))
             || File.Exists(RunNames.TryFind(path)?.Examples));
 
     /// <exception cref="UserError">There is no completed run.</exception>

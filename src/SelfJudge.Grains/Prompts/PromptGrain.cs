@@ -98,7 +98,7 @@ public sealed partial class PromptGrain(PromptGrainOptions options, Serializer s
         Activity?.Begin(Key, request);
         try
         {
-            return await SampleAndCompare(request, cancellation);
+            return await SampleAndCompare(PromptRewriting.SeededByRow(request), cancellation);
         }
         catch
         {

@@ -1,5 +1,4 @@
 using SelfJudge.Abstractions;
-using SelfJudge.Grains.Replicas;
 using SelfJudge.Preferences.Faithfulness;
 using SelfJudge.Preferences.Randomness;
 using SelfJudge.Preferences.Records;
@@ -25,6 +24,11 @@ internal sealed class PromptRewriting(IGrainFactory grains, string key, PromptRe
 
     private List<Cell> Row => field ??= Habits.Format.Read(request.Turns[^1].Content);
 
+    /// <summary>Like a greedy answer, a rewritten one is the same in any place of any sheet, and when served.</summary>
+    public static PromptRequest SeededByRow(PromptRequest request) =>
+        request is { Training: null, Rewriter: not null, Sampling.GreedyFirst: true }
+            ? request with { Seed = Seeds.Derive(0, request.Turns[^1].Content) } : request;
+
     /// <summary>The samples, and the rewritten text if there is one.</summary>
     public async Task<SampleResponse> Extend(SampleResponse sampled)
     {
@@ -33,7 +37,7 @@ internal sealed class PromptRewriting(IGrainFactory grains, string key, PromptRe
         var texts = sampled.Completions.Select(sample => sample.AsPassage(Habits, Row)).ToList();
         if (texts.Exists(text => text.IsGood))
             return sampled;
-        var draft = new Draft(Habits, Row);
+        var draft = new Draft(Habits, Row, isLearned: request.Training is not null);
         texts.ForEach(draft.Add);
         for (var round = 0; round < Draft.Rounds && draft.GroupsOf(round) is [_, ..] groups; round++)
             await Play(draft, round, groups);

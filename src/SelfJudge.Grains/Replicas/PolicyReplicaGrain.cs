@@ -4,6 +4,7 @@ using Orleans.Concurrency;
 using Orleans.Placement;
 using SelfJudge.Abstractions;
 using SelfJudge.Grains.Placement;
+using SelfJudge.Grains.Prompts;
 using SelfJudge.Modeling.Decoders;
 using SelfJudge.Modeling.Hosting;
 using SelfJudge.Modeling.Learning;

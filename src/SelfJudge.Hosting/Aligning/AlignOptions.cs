@@ -19,7 +19,7 @@ public sealed record AlignOptions
     /// <summary>Whether examples are learned whole even if they say much that their rows do not give.</summary>
     public bool WholeTexts { get; init; }
 
-    /// <summary>The columns that it writes from. The default is all others but ids.</summary>
+    /// <summary>The columns that it writes from. By default the plan chooses.</summary>
     public IReadOnlyList<string> From { get; init; } = [];
 
     /// <summary>The system message of a task. The default is the one that all its examples have.</summary>

@@ -29,12 +29,16 @@ internal sealed class TaskPlanner(AlignOptions options, RecipeOverrides settings
         var columns = new TaskColumns(options, files);
         var (task, leftOut) = columns.Choose(Rules);
         var draft = Outline(task);
-        var rows = TaskRows.Read(draft.Task!, draft.Data, columns.Sheets);
-        var data = new ExampleData(draft, null, rows);
+        var rows = TaskRows.Read(draft.Task!.Under(Rules), draft.Data, columns.Sheets);
+        // Until the answers are known to be texts, each of them counts.
+        var data = new ExampleData(draft with { Task = draft.Task with { Answers = AnswerKind.Value } }, null, rows);
         if (Corrections.Describe(data.Rows) is { } found)
             Notes.Tell($"found: {found}");
-        TaskColumns.CheckCount(files[0], data.Examples.DistinctBy(example => example.Key).Count());
-        draft = ForExamples(RunRecipe.Resolve(draft, isPlan: false), data.Examples);
+        CheckCount(data);
+        draft = ForExamples(RunRecipe.Resolve(draft, isPlan: false), data.Examples, columns.RepeatsTexts);
+        data = new ExampleData(draft, null, rows);
+        AnnounceData(draft.Task!, data, leftOut);
+        CheckCount(data);
         var learned = ExampleSets.Distinct(data.Learned);
         var grounding = Rules.ReadsCells && draft.Task!.Answers == AnswerKind.Text
             ? new TaskGrounding(draft.Task, learned) : null;
@@ -45,7 +49,7 @@ internal sealed class TaskPlanner(AlignOptions options, RecipeOverrides settings
         if (!recipe.Task!.From.SequenceEqual(task.From))
             rows = TaskRows.Read(recipe.Task.Under(Rules), recipe.Data, columns.Sheets);
         data = TaskFit.Read(recipe, rows);
-        Announce(recipe, data, leftOut);
+        Announce(recipe, data);
         grounding?.Announce(recipe.Task!, learned, files[0]);
         return new(recipe, data);
     }
@@ -73,6 +77,9 @@ internal sealed class TaskPlanner(AlignOptions options, RecipeOverrides settings
             throw new UserError($"{unused} is for preferences, and {files[0]} holds examples: leave it out");
     }
 
+    private void CheckCount(ExampleData data) => TaskColumns.CheckCount(files[0],
+        data.Examples.DistinctBy(example => example.Key).Take(TaskColumns.FewestExamples).Count());
+
     // Enough of the recipe to read its data and its model.
     private Recipe Outline(TaskRecipe task) => RecipeFile.With(new Recipe
     {
@@ -90,18 +97,20 @@ internal sealed class TaskPlanner(AlignOptions options, RecipeOverrides settings
         Stages = [TaskStages.Sft with { Steps = 1 }],
     }, "align", [.. settings.Where(setting => setting.Keys[0] is not ("stages" or "control"))]);
 
-    private Recipe ForExamples(Recipe recipe, List<TaskExample> examples)
+    private Recipe ForExamples(Recipe recipe, List<TaskExample> examples, bool repeatsTexts)
     {
         // Copies of a row would make its answer look like a label, and like the answer to another row.
         var distinct = ExampleSets.Distinct(examples);
         var kind = settings.Has("task.answers") ? recipe.Task!.Answers
-            : AnswerShapes.KindOf(distinct.ConvertAll(example => example.Answer));
+            : repeatsTexts ? AnswerKind.Text : AnswerShapes.KindOf(distinct.ConvertAll(example => example.Answer));
         var systems = examples.Select(e => e.Prompt[0] is { Role: Role.System } first ? first.Content : null);
         var common = systems.Distinct().ToList() is [var only] ? only : null;
-        var tokens = TaskFit.TokensFor(recipe, examples);
+        var longest = Rules.SurveysSheets && kind == AnswerKind.Text && !settings.Has("task.longest_answer")
+            ? TaskFit.LongestAnswer(recipe, distinct) : recipe.Task!.LongestAnswer;
+        var tokens = TaskFit.TokensFor(recipe, examples.FindAll(example => !(example.Answer.Length > longest)));
         return recipe with
         {
-            Task = recipe.Task! with { Answers = kind, System = recipe.Task.System ?? common },
+            Task = recipe.Task! with { Answers = kind, System = recipe.Task.System ?? common, LongestAnswer = longest },
             Sampling = new(Temperature: 0.7, TopP: 1, TopK: 40, MaxNewTokens: tokens) { GreedyFirst = true },
         };
     }
@@ -161,16 +170,26 @@ internal sealed class TaskPlanner(AlignOptions options, RecipeOverrides settings
         return stage with { Steps = options.Time is null ? Math.Min(steps, MostUntimedSteps) : steps };
     }
 
-    private void Announce(Recipe recipe, ExampleData data, List<string> leftOut)
+    // This comes before the judge is fitted, which takes a while.
+    private static void AnnounceData(TaskRecipe task, ExampleData data, Dictionary<string, string?> leftOut)
     {
-        var task = recipe.Task!;
         Notes.Tell($"data: {data.Examples.Count:N0} examples, {data.HeldOut.Count} of them held out for the check, and "
             + $"{Amounts.Count(data.PromptCount ?? 0, "other row")}");
         DataNotes.PrintSkipped(data.Report);
+        if (task.VariantKey is not null)
+            Notes.Tell("  note: to learn and fill variants too, add --set task.variant_key=null");
+        if (task.Needs.Count > 0)
+            Notes.Tell($"  note: to fill rows without {task.Needs[0]} too, add --set \"task.needs=[]\"");
+        if (task.Placeholders.Count > 0)
+            Notes.Tell("  note: if the placeholders are answers, add --set \"task.placeholders=[]\"");
         if (task.Fill is not null)
             Notes.Tell($"writes: {task.Fill}\nfrom: {string.Join(", ", task.From)}");
-        if (leftOut.Count > 0)
-            Notes.Tell($"left out: {string.Join(", ", leftOut)}");
+        TaskColumns.Announce(leftOut);
+    }
+
+    private void Announce(Recipe recipe, ExampleData data)
+    {
+        var task = recipe.Task!;
         if (task.System is { } system)
             Notes.Tell($"system message: {Shortened(system)}");
         Notes.Tell($"the model sees: {Shortened(data.Examples[0].Prompt[^1].Content)}");

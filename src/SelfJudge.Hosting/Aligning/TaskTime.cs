@@ -14,19 +14,25 @@ internal sealed class TaskTime(ExampleData data, RecipeOverrides settings, TimeS
 {
     private const double SmallestShare = 0.25;
 
+    // What a row's rounds cost on average, in greedy answers. It was measured with rows of three to eight cells.
+    private const int AnswersOfRewriting = 5;
+
     /// <exception cref="UserError">The time is too short.</exception>
     public Recipe Fit(Recipe recipe, RunSpeeds speeds)
     {
-        var blank = recipe.Task!.Fill is null ? 0 : data.Rows.Count(row => row.Given is null);
-        var answering = (2 * data.HeldOut.Count + blank) * speeds.Answer;
-        double Seconds(StageRecipe stage) => stage.Steps * speeds.Steps[stage.Name];
+        var blank = recipe.Task!.Fill is null ? 0 : data.Rows.Count(row => row is { Given: null, Error: null });
+        var rewriting = recipe.Task.Rewrite ? AnswersOfRewriting * speeds.Answer : 0;
+        var answering = (2 * data.HeldOut.Count + blank) * speeds.Answer + blank * rewriting;
+        double OfStep(StageRecipe stage) =>
+            speeds.Steps[stage.Name] + (stage.Spec.IsRollout ? stage.Prompts * rewriting : 0);
+        double Seconds(StageRecipe stage) => stage.Steps * OfStep(stage);
 
         // Self-play gives way first, because it builds on the examples.
         foreach (var stage in time is null ? [] : recipe.Stages.Reverse().Where(s => !settings.SetsLength(recipe, s)))
         {
             var excess = Math.Max(0, answering + recipe.Stages.Sum(Seconds) - time!.Value.TotalSeconds);
             var fewest = Math.Ceiling(SmallestShare * Math.Min(stage.Steps, stage.Spec.IsRollout ? 16 : 400));
-            var cut = stage with { Steps = (int)Math.Max(fewest, stage.Steps - excess / speeds.Steps[stage.Name]) };
+            var cut = stage with { Steps = (int)Math.Max(fewest, stage.Steps - excess / OfStep(stage)) };
             recipe = recipe.WithEach(other => other == stage ? cut : other);
         }
         var total = answering + recipe.Stages.Sum(Seconds);

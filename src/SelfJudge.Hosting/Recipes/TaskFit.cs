@@ -25,6 +25,19 @@ internal static class TaskFit
         return 16 + longest * 3 / 2;
     }
 
+    /// <summary>The characters above which a few answers dwarf the others or do not fit; null if none does.</summary>
+    public static int? LongestAnswer(Recipe recipe, List<TaskExample> examples)
+    {
+        const int AlwaysAllowed = 500, TimesUsual = 3;
+        var encoder = EncoderOf(recipe);
+        var ordered = examples.DistinctBy(example => example.Answer).OrderBy(example => example.Answer.Length).ToList();
+        var usual = ordered[(ordered.Count - 1) * 9 / 10].Answer.Length;
+        var limit = Math.Max(AlwaysAllowed, TimesUsual * usual);
+        var shortest = ordered.Where(example => example.Answer.Length > usual).FirstOrDefault(example =>
+            example.Answer.Length > limit || LengthOf(encoder, example.Prompt, example.Answer) > encoder.MaxLength);
+        return shortest is null ? null : Math.Min(limit, shortest.Answer.Length - 1);
+    }
+
     /// <exception cref="DataException">A row is wrong or too long.</exception>
     public static ExampleData Read(Recipe recipe, TaskRows? rows = null)
     {
@@ -34,13 +47,18 @@ internal static class TaskFit
         var encoder = EncoderOf(recipe);
         DataFit.CheckRoles(data, encoder);
         // The judge would hold it against an answer that the model never saw the beginning of its record.
-        foreach (var row in data.Rows.Where(row => row.Prompt[^1].Content != ""))
-            if (encoder.EncodeTaught([.. row.Prompt, new(Role.Assistant, row.Given ?? "")]).Ids.Length is var length
-                && length > encoder.MaxLength)
+        foreach (var row in data.Rows.Where(IsRead))
+            if (LengthOf(encoder, row.Prompt, row.Given ?? "") is var length && length > encoder.MaxLength)
                 throw new DataException($"{row.Place}: this row is too long: it has {length:N0} tokens, and the model "
                     + $"takes {encoder.MaxLength:N0}. Shorten it, or name fewer columns with --from");
         var prompts = Enumerable.Range(0, data.PromptCount ?? 0).Select(n => data.Prompt(n));
         GraderSet.CheckRows(recipe.Judge.Graders, prompts.Concat(data.HeldOutPrompts));
         return data;
+
+        bool IsRead(PromptRow row) =>
+            row.Error is null && row.Prompt[^1].Content != "" && !(row.Given?.Length > recipe.Task!.LongestAnswer);
     }
+
+    private static int LengthOf(PromptEncoder encoder, IReadOnlyList<Turn> prompt, string answer) =>
+        encoder.EncodeTaught([.. prompt, new(Role.Assistant, answer)]).Ids.Length;
 }

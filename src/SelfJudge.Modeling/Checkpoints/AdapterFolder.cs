@@ -49,10 +49,19 @@ public static class AdapterFolder
         var named = json.Text("base_model_name_or_path");
         if (named is not null && !Path.Exists(named) && HubFolders.ModelAt(named) is { } hub)
             return hub;
+        // An export names no path. Its base is the folder around it, or one beside it.
+        if (named is [_, ..] && named == Path.GetFileName(named) && !Path.Exists(named))
+        {
+            var around = Path.GetFullPath(Path.Combine(folder, ".."));
+            string[] near = [around, Path.Combine(around, named)];
+            named = Array.Find(near, path => Path.GetFileName(path) == named && IsModel(path)) ?? named;
+        }
         return (named, JsonFile.IsSet(json["revision"]) ? json.Text("revision") : null);
     });
 
     internal static double DropoutOf(string folder) => ReadJson(folder, json => json.Value<double>("lora_dropout") ?? 0);
+
+    private static bool IsModel(string path) => File.Exists(Path.Combine(path, "config.json"));
 
     private static T ReadJson<T>(string folder, Func<JsonObject, T> read)
     {

@@ -42,7 +42,7 @@ internal static class HuggingFaceFiles
         // This file counts, whatever template another one has.
         if (template is null || TokenizerSettings.Read(folder).ChatTemplate?.Source == template)
             return;
-        File.WriteAllText(Path.Combine(folder, "chat_template.jinja"), template);
+        AtomicFolder.WriteFile(Path.Combine(folder, "chat_template.jinja"), template);
         // The template for tools belongs to the one that is replaced.
         if (new FileInfo(Path.Combine(folder, TokenizerSettings.ToolTemplateFile)) is { Exists: true } forTools)
             forTools.Delete();

@@ -2,6 +2,7 @@ using System.Text.Json;
 using System.Text.RegularExpressions;
 using SelfJudge.Modeling.Files;
 using SelfJudge.Preferences.Serialization;
+using SelfJudge.Preferences.Tasks;
 using SelfJudge.Preferences.Templates;
 
 namespace SelfJudge.Modeling.Checkpoints;
@@ -65,11 +66,13 @@ public static partial class JudgeCard
     }
 
     /// <summary>Card, templates and task as one text, for formats that are one file; null if there are none.</summary>
-    internal static string? Pack(string folder)
+    internal static string? Pack(string folder, TaskCard? task)
     {
         var files = (Read(folder) ?? []).Where(JudgeTemplate.IsFile)
-            .Union([Path.Combine(folder, FileName), Path.Combine(folder, TaskFile.Name)]).Where(File.Exists)
+            .Union([Path.Combine(folder, FileName)]).Where(File.Exists)
             .ToDictionary(file => Path.GetFileName(file), File.ReadAllText);
+        if (task is not null)
+            files[TaskFile.Name] = task.ToJson();
         return files.Count == 0 ? null : JsonSerializer.Serialize(files);
     }
 

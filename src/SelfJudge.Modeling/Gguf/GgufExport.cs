@@ -11,9 +11,10 @@ public static class GgufExport
     /// <param name="adapter">The folder of an adapter, which is merged into the weights; or null.</param>
     /// <exception cref="InvalidDataException">A folder is damaged, or llama.cpp would compute different results from the model.</exception>
     public static void Write(string model, string? adapter, GgufType type, string target) =>
-        Write(model, adapter, type, target, strength: 1);
+        Write(model, adapter, type, target, strength: 1, TaskExport.Of(adapter ?? model));
 
-    internal static void Write(string model, string? adapter, GgufType type, string target, double strength)
+    internal static void Write(string model, string? adapter, GgufType type, string target, double strength,
+        TaskExport? task)
     {
         ModelFolder.CheckSeal(model);
         var config = ModelFolder.WithEndOf(adapter, model, ModelFolder.ReadConfig(model));
@@ -35,14 +36,15 @@ public static class GgufExport
             keys.Add("general.base_model.0.organization", owner);
             keys.Add("general.base_model.0.name", name);
         }
-        foreach (var (key, value) in GgufSampling.Keys(model).Concat(family.Keys(config)).Concat(GgufVocabulary.Keys(model, config)))
+        var sampling = task is null ? GgufSampling.Keys(model) : GgufSampling.Greedy;
+        foreach (var (key, value) in sampling.Concat(family.Keys(config)).Concat(GgufVocabulary.Keys(model, config)))
             keys.Add(key, value);
         if (((adapter is null ? null : ModelFolder.FindChatTemplate(adapter)) ?? ModelFolder.FindChatTemplate(model)) is { } template)
-            keys.Add("tokenizer.chat_template", template.Source);
+            keys.Add("tokenizer.chat_template", task?.WithDefaults(template.Source) ?? template.Source);
         if (Tokenizers.TokenizerSettings.Read(model) is { ToolTemplate: { } forTools } own
             && (adapter is null || ModelFolder.FindChatTemplate(adapter) is not { } taught || taught.Source == own.ChatTemplate?.Source))
             keys.Add("tokenizer.chat_template.tool_use", forTools);
-        if (JudgeCard.Pack(adapter ?? model) is { } judge)
+        if (JudgeCard.Pack(adapter ?? model, task?.Card) is { } judge)
             keys.Add(GgufFolder.JudgeKey, judge);
         using var weights = ModelFolder.OpenWeights(model, config);
         var merged = adapter is null ? null : new AdapterDeltas(adapter, config, strength);

@@ -13,6 +13,9 @@ internal static class GgufSampling
     private static readonly (string Gguf, string Json)[] Names =
         [("temp", "temperature"), (TopK, TopK), ("top_p", "top_p"), ("min_p", "min_p"), ("penalty_repeat", "repetition_penalty")];
 
+    public static List<(string Key, object Value)> Greedy =>
+        [(Prefix + "temp", 0f), (Prefix + TopK, 1), (Prefix + "penalty_repeat", 1f)];
+
     /// <exception cref="InvalidDataException">A setting in the folder is no number.</exception>
     public static List<(string Key, object Value)> Keys(string folder) =>
         Path.Combine(folder, FileName) is var path && File.Exists(path) ? JsonFile.Read(path, json => KeysOf(json).ToList()) : [];

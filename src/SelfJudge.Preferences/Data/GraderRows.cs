@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using SelfJudge.Preferences.Records;
 using SelfJudge.Preferences.Settings;
 using SelfJudge.Preferences.Templates;
 
@@ -14,7 +15,7 @@ internal static class GraderRows
     private static string JsonOf(SourceRow row, int revision, DataReport report)
     {
         var read = row.Value!.Value;
-        var original = row.Original!.Value.ByColumn();
+        var original = RowCells.ByColumn(row.Original!.Value);
         var typed = row.Types?.Typed.Where(column => !column.Equals("prompt", StringComparison.OrdinalIgnoreCase)).ToList() ?? [];
         if (typed.Count > 0 && !new RevisionRules(revision).TypesGraderColumns)
         {

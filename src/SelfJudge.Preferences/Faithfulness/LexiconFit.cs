@@ -17,7 +17,7 @@ internal static class LexiconFit
                 Inflects = true,
             });
         var lexicon = WithForms(new(mark, [.. common.Select(word => word.Key)], columns), examples);
-        return Synonyms.AddTo(TruthColumns.AddTo(lexicon, examples), examples);
+        return SynonymFit.AddTo(TruthColumns.AddTo(lexicon, examples), examples);
     }
 
     private static IEnumerable<string> KeysOf(string text, char mark) =>

@@ -11,12 +11,11 @@ internal static class Cover
 {
     private const int BeamWidth = 12;
 
-    // A model that learns to jump ahead in its record seldom comes back for the cells in between.
-    private const double CostOfSkipping = 0.5;
-
     /// <summary>Groups that have every needed cell, and no cell twice; none if there are no such groups.</summary>
     /// <param name="groupsOf">The groups to try for the first of the cells that are left.</param>
-    public static List<CellGroup> Cheapest(List<Cell> needed, Func<List<Cell>, IEnumerable<CellGroup>> groupsOf)
+    /// <param name="costOfSkipping">For each cell that a group passes over.</param>
+    public static List<CellGroup> Cheapest(List<Cell> needed, double costOfSkipping,
+        Func<List<Cell>, IEnumerable<CellGroup>> groupsOf)
     {
         // Partial covers compete only with those that have as many cells left.
         List<Partial> covers = [new([], needed, 0)];
@@ -25,7 +24,8 @@ internal static class Cover
             var beam = covers.Where(cover => cover.Left.Count == left).OrderBy(cover => cover.Cost)
                 .DistinctBy(cover => RecordFormat.Plain(cover.Left)).Take(BeamWidth).ToList();
             covers.RemoveAll(cover => cover.Left.Count == left);
-            covers.AddRange(beam.SelectMany(cover => groupsOf(cover.Left).Where(cover.Takes).Select(cover.With)));
+            covers.AddRange(beam.SelectMany(cover => groupsOf(cover.Left).Where(cover.Takes),
+                (cover, next) => cover.With(next, costOfSkipping)));
         }
         return covers.MinBy(cover => cover.Cost)?.Groups ?? [];
     }
@@ -35,10 +35,10 @@ internal static class Cover
         public bool Takes(CellGroup next) =>
             next.Cells.Contains(Left[0]) && !Groups.Exists(taken => taken.Cells.Any(next.Cells.Contains));
 
-        public Partial With(CellGroup next)
+        public Partial With(CellGroup next, double costOfSkipping)
         {
             var skipped = Left.Take(Left.FindLastIndex(next.Cells.Contains)).Except(next.Cells).Count();
-            return new([.. Groups, next], [.. Left.Except(next.Cells)], Cost + next.Cost + CostOfSkipping * skipped);
+            return new([.. Groups, next], [.. Left.Except(next.Cells)], Cost + next.Cost + costOfSkipping * skipped);
         }
     }
 }

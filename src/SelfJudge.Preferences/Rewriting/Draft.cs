@@ -7,7 +7,8 @@ namespace SelfJudge.Preferences.Rewriting;
 /// A row's text while it is rewritten. Each round covers the row as cheaply as possible, with the passages that have
 /// been written and with new groups of cells. A passage that failed is dear, so its cells are grouped anew.
 /// </summary>
-internal sealed class Draft(CellHabits habits, IReadOnlyList<Cell> row)
+/// <param name="isLearned">Whether the model will learn from the text.</param>
+internal sealed class Draft(CellHabits habits, IReadOnlyList<Cell> row, bool isLearned = false)
 {
     // In units of one new sentence like those of the examples.
     private const double CostOfFault = 10, CostOfUnseen = 1.5, CostOfBareSubject = 4, CostOfRetrying = 1;
@@ -23,6 +24,9 @@ internal sealed class Draft(CellHabits habits, IReadOnlyList<Cell> row)
     private readonly List<Passage> _sentences = [];
 
     public static int Rounds => MostCells.Length;
+
+    // A model that learns to jump ahead in its record seldom comes back for the cells in between.
+    private double CostOfSkipping => isLearned ? 0.5 : 0;
 
     private IEnumerable<CellGroup> Written =>
         from passage in _sentences.Concat(_tried)
@@ -42,7 +46,7 @@ internal sealed class Draft(CellHabits habits, IReadOnlyList<Cell> row)
     public List<IReadOnlyList<Cell>> GroupsOf(int round)
     {
         var written = Written.ToList();
-        var cover = Cover.Cheapest(_needed, left => written.Concat(NewGroups(left, MostCells[round])));
+        var cover = Cover.Cheapest(_needed, CostOfSkipping, left => written.Concat(NewGroups(left, MostCells[round])));
         return [.. cover.Where(group => group.Passage is null).Select(group => group.Cells)];
     }
 
@@ -51,7 +55,8 @@ internal sealed class Draft(CellHabits habits, IReadOnlyList<Cell> row)
     {
         var written = Written.ToList();
         // A cell that no passage states rightly is left out, which the judge then reports.
-        return [.. from part in Cover.Cheapest(_needed, left => written.Append(new([left[0]], CostOfFault)))
+        var cover = Cover.Cheapest(_needed, CostOfSkipping, left => written.Append(new([left[0]], CostOfFault)));
+        return [.. from part in cover
                    where part.Passage is not null
                    orderby part.Cells.Any(_patterns.IsSubject) descending, part.Cells.Average(_patterns.RankOf)
                    select part.Passage];

@@ -113,5 +113,14 @@ internal readonly record struct RevisionRules(int Number)
     /// <summary>A named column of single answers may hold any JSON value.</summary>
     public bool ReadsNamedJsonAnswers => Number >= Revisions.Seventh;
 
+    /// <summary>A plan leaves out variants, placeholders, needless columns and a few overlong examples.</summary>
+    public bool SurveysSheets => Number >= Revisions.Seventh;
+
+    /// <summary>A long text that several rows of a sheet have is one example.</summary>
+    public bool LearnsSharedTextsOnce => Number >= Revisions.Seventh;
+
+    /// <summary>Unless asked, the export of a task has no examples, rare words or local paths.</summary>
+    public bool ExportsNoExamples => Number >= Revisions.Seventh;
+
     public bool IsEarlierThan(RevisionRules other) => Number < other.Number;
 }

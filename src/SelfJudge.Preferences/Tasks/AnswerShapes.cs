@@ -20,6 +20,9 @@ internal static class AnswerShapes
             : words <= WordsOfValue ? AnswerKind.Value : AnswerKind.Text;
     }
 
+    /// <summary>Whether two people would hardly write the same answer by chance.</summary>
+    public static bool IsLong(string answer) => Word.Split(answer).Count > WordsOfLabel;
+
     /// <summary>The object or list that a text is; null if it is neither.</summary>
     public static JsonElement? JsonOf(string text)
     {

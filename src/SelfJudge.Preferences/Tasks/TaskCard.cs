@@ -34,6 +34,10 @@ internal sealed record TaskCard(TaskRecipe Task, SamplingOptions Sampling, Faith
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public Grounding? Grounding { get; init; }
 
+    /// <summary>Whether <see cref="SharedCard"/> has made it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsShared { get; init; }
+
     /// <exception cref="JsonException">The text is no card.</exception>
     public static TaskCard FromJson(string json) =>
         JsonSerializer.Deserialize<TaskCard>(json, Json) ?? throw new JsonException("it is empty");

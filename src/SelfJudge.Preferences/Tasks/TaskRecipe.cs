@@ -48,6 +48,18 @@ public sealed record TaskRecipe
     [Setting("Other columns, which a row that is sent as JSON may have.")]
     public IReadOnlyList<string> Ignored { get; init; } = [];
 
+    [Setting("A blank row that has none of these cells is a variant of another row, and gets no answer.")]
+    public IReadOnlyList<string> Needs { get; init; } = [];
+
+    [Setting("A row that extends another row's cell in this column, as A1-red does A1, is neither learned nor filled.")]
+    public string? VariantKey { get; init; }
+
+    [Setting("Texts such as TBD, which count as blank in the column to fill.")]
+    public IReadOnlyList<string> Placeholders { get; init; } = [];
+
+    [Setting("An example whose answer has more characters is not learned.", AtLeast = 1)]
+    public int? LongestAnswer { get; init; }
+
     [Setting("The system message of prompts that have none.")]
     public string? System { get; init; }
 

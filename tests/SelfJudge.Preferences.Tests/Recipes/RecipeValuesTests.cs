@@ -39,6 +39,7 @@ public sealed class RecipeValuesTests
         "judge.probe.likelihood", "judge.probe.pairs", "judge.probe.relevance", "stages.S.kl",
         "judge.faithfulness.likelihood", "judge.faithfulness.missing", "judge.faithfulness.contradicted",
         "judge.faithfulness.unsupported", "judge.faithfulness.repeated", "judge.faithfulness.phrasing",
+        "task.longest_answer",
         "task.held_out", "stages.S.replay", "continues.learning_rate", "continues.sampling.temperature",
         "continues.sampling.top_p", "continues.sampling.top_k", "continues.sampling.max_new_tokens",
         "judge.held_out_pairs", "judge.gate_pairs", "judge.gate_swap_consistency", "sampling.temperature", "sampling.top_p",

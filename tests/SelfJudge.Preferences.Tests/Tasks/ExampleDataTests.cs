@@ -80,7 +80,8 @@ public sealed class ExampleDataTests : IDisposable
             [column] = string.Format(CultureInfo.InvariantCulture, cell, n, 37 * n * n),
             ["text"] = $"This is the XR-{n}.",
         }));
-        var columns = new RecordColumns([.. rows.Select(row => new RowCells(row))], "text");
+        var columns = new RecordColumns(
+            [.. rows.Select(row => new SurveyedRow(new(row), $"{row.GetProperty("text")}"))]);
         Assert.Equal(reason, columns.ReasonToLeaveOut(column));
     }
 

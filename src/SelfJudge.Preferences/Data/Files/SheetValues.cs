@@ -47,6 +47,8 @@ internal sealed class SheetValues
     /// <summary>The number of columns up to the last that has a value or a formula.</summary>
     public int Width { get; private set; }
 
+    public HashSet<(int Row, int Column)> Formulas { get; } = [];
+
     /// <summary>Cells that look blank, but have a formula.</summary>
     public HashSet<(int Row, int Column)> BlankFormulas { get; } = [];
 
@@ -91,6 +93,8 @@ internal sealed class SheetValues
     {
         if (cell.CellFormula is null && value is null or "")
             return;
+        if (cell.CellFormula is not null)
+            Formulas.Add((row, column));
         if (cell.CellFormula is not null && string.IsNullOrWhiteSpace(CellTexts.Of(value)))
             BlankFormulas.Add((row, column));
         if (value is null && cell.DataType?.InnerText != "str")

@@ -14,15 +14,6 @@ internal static class RowValues
     public static List<string> Columns(this JsonElement row) =>
         row.ValueKind == JsonValueKind.Object ? [.. row.EnumerateObject().Select(column => column.Name)] : [];
 
-    /// <summary>For many look-ups in one row. Of two equal keys, the last counts.</summary>
-    public static Dictionary<string, JsonElement> ByColumn(this JsonElement row)
-    {
-        Dictionary<string, JsonElement> values = [];
-        foreach (var cell in row.EnumerateObject())
-            values[cell.Name] = cell.Value;
-        return values;
-    }
-
     public static string Text(this JsonElement row, string key) =>
         row.Value(key) is { ValueKind: JsonValueKind.String } value ? value.GetString()! : throw row.NoText(key);
 

@@ -10,7 +10,7 @@ namespace SelfJudge.Preferences.Data.Tasks;
 /// <summary>The data of a task: examples, of which some are held out, and prompts for self-play.</summary>
 internal sealed class ExampleData : TrainingData
 {
-    private const int MostForDrafts = 64;
+    private const int MostForDrafts = 64, PlacesNamed = 5;
 
     // A run that learns corrections repeats this many earlier examples, or as many as there are new ones.
     private const int RepeatedInSelfPlay = 32, RepeatedInSft = 400;
@@ -41,7 +41,7 @@ internal sealed class ExampleData : TrainingData
         Corrections.CheckHashes(Rows, isContinued: inherited is not null);
         var isExample = Rows.Where(IsUsable)
             .ToLookup(row => row is { Given: not null, Author: not Authorship.Unchecked });
-        var given = isExample[true].Select(TaskExample.Of).ToList();
+        var given = WorthLearning([.. isExample[true].Select(TaskExample.Of)], inherited ?? []);
         if (inherited is not null)
             (Examples, Added) = ExampleSets.Merge(inherited, given);
         else if (recipe.Rules.BeginsWithCorrections)
@@ -125,6 +125,23 @@ internal sealed class ExampleData : TrainingData
         string.Join(' ', prompt.SelectMany(turn => Word.WithMarks(turn.Content)));
 
     private static bool IsUsable(PromptRow row) => row.Error is null && row.Prompt[^1].Content != "";
+
+    private List<TaskExample> WorthLearning(List<TaskExample> given, List<TaskExample> inherited)
+    {
+        var task = _recipe.Task!;
+        var isTooLong = given.ToLookup(example => example.Answer.Length > task.LongestAnswer);
+        if (isTooLong[true].Select(example => example.Place).ToList() is [_, ..] places)
+            Report.Note($"too long to be learned ({places.Count} in all), with more than {task.LongestAnswer:N0} "
+                + "characters (task.longest_answer)", string.Join(", ", places.Take(PlacesNamed)));
+        List<TaskExample> kept = [.. isTooLong[false]];
+        // Several wordings of one question rightly have one answer.
+        if (!_recipe.Rules.LearnsSharedTextsOnce || task is not { Answers: AnswerKind.Text, From.Count: > 1 })
+            return kept;
+        var once = SharedTexts.Once(kept, inherited);
+        if (kept.Except(once).ToList() is [var first, ..] repeated)
+            Report.Note($"it repeats another row's text ({repeated.Count:N0} in all), which counts once", first.Place);
+        return once;
+    }
 
     private List<TaskExample> Taught()
     {

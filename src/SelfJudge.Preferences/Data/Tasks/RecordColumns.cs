@@ -3,29 +3,34 @@ using System.Text.RegularExpressions;
 namespace SelfJudge.Preferences.Data.Tasks;
 
 /// <summary>Chooses the columns of a sheet from which its answers are written.</summary>
-internal sealed partial class RecordColumns(List<RowCells> rows, string fill)
+internal sealed partial class RecordColumns(List<SurveyedRow> rows)
 {
-    private readonly ILookup<bool, RowCells> _isFilled = rows.ToLookup(row => row[fill] != "");
+    private readonly ILookup<bool, SurveyedRow> _isFilled = rows.ToLookup(row => row.IsFilled);
+
+    /// <summary>Whether the examples are still to be written, so that any row may become one.</summary>
+    public bool AwaitsExamples { get; init; }
 
     /// <summary>Why a column does not belong in the record; null if it does.</summary>
     public string? ReasonToLeaveOut(string column)
     {
         var cells = CellsOf(rows, column);
         var ofExamples = CellsOf(_isFilled[true], column);
+        if (ofExamples.Count == 0 && AwaitsExamples)
+            return cells.Count == 0 ? "empty" : IsId(column, cells) ? "an id" : null;
         if (ofExamples.Count == 0)
             return "empty in the examples";
         if (_isFilled[false].Count() >= 5 && ofExamples.Count == cells.Count
             && 2 * ofExamples.Count > _isFilled[true].Count())
             return "empty in the rows to fill";
         var mentions = _isFilled[true].Count(row => row[column] is [_, _, _, ..] cell
-            && row[fill].Contains(cell, StringComparison.Ordinal));
+            && row.Text.Contains(cell, StringComparison.Ordinal));
         return IsId(column, cells) && 2 * mentions < ofExamples.Count ? "an id" : null;
     }
 
     /// <summary>Whether the examples' texts repeat most of their cells in some columns.</summary>
     public bool AreStated(List<string> columns) => columns.Count > 1 && _isFilled[true]
         .SelectMany(row => columns.Where(column => row[column].Length > 3),
-            (row, column) => row[fill].Contains(row[column].Split(',')[0], StringComparison.OrdinalIgnoreCase) ? 1 : 0)
+            (row, column) => row.Text.Contains(row[column].Split(',')[0], StringComparison.OrdinalIgnoreCase) ? 1 : 0)
         .DefaultIfEmpty().Average() >= 0.75;
 
     /// <summary>Whether so few rows have a column that the examples may lack it by chance.</summary>
@@ -33,7 +38,7 @@ internal sealed partial class RecordColumns(List<RowCells> rows, string fill)
         && CellsOf(rows, column) is [_, ..] cells && 4 * cells.Count <= _isFilled[false].Count()
         && !IsId(column, cells);
 
-    private static List<string> CellsOf(IEnumerable<RowCells> some, string column) =>
+    private static List<string> CellsOf(IEnumerable<SurveyedRow> some, string column) =>
         [.. some.Select(row => row[column]).Where(cell => cell != "")];
 
     // Amounts differ in every row too, so plain numbers must count up.

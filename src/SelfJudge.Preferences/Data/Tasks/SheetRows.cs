@@ -1,4 +1,5 @@
 using System.Text.Json;
+using SelfJudge.Preferences.Records;
 using SelfJudge.Preferences.Settings;
 using SelfJudge.Preferences.Tasks;
 using SelfJudge.Preferences.Templates;
@@ -52,10 +53,16 @@ internal static class SheetRows
     {
         string[] known = [task.Fill!, .. task.From];
         var used = known.ToHashSet(TaskRecipe.Columns);
-        var columns = ColumnsOf(rows ?? Whole(path, new DataReport(), task, known));
-        foreach (var column in task.From)
+        var sheet = rows ?? Whole(path, new DataReport(), task, known);
+        var columns = ColumnsOf(sheet);
+        foreach (var column in task.From.Union(task.Needs))
             Require(path, columns, column, "the model was taught with it, so add it, even if it stays empty");
         var fill = TaskRecipe.NameIn(columns, task.Fill!) ?? task.Fill!;
+        // Examples that were picked from a large sheet need no such column.
+        if (rows is null && task.VariantKey is { } key && TaskRecipe.NameIn(columns, key) is null)
+            report.Note($"there is no column \"{key}\", so no row is taken for a variant by it", path);
+        var variants = new VariantRows(task, sheet.Select(row => new RowCells(row.Value!.Value)));
+        var placeholders = new Placeholders(task.Placeholders);
         foreach (var row in rows ?? Whole(path, report, task, known))
         {
             var cells = new RowCells(row.Value!.Value);
@@ -63,9 +70,17 @@ internal static class SheetRows
             // Nobody would see an answer there, and the one that is shown may be a model's.
             var isCovered = row.Covered.Contains(fill);
             var given = isCovered ? "" : cells[fill];
+            var isFilled = given != "" && !placeholders.Has(given);
             var error = isCovered ? $"its \"{fill}\" is merged into another cell"
-                : record == "" && given == "" ? PreferenceFiles.EmptyPrompt
+                : variants.ReasonOf(cells, isFilled) is { } reason ? reason
+                : record == "" && !isFilled ? PreferenceFiles.EmptyPrompt
                 : ErrorCells.Find(row.Value.Value, used.Contains);
+            // A row that gets no answer keeps its placeholder.
+            if (!isFilled && given != "" && error is null)
+            {
+                report.Note($"placeholders count as blank: {string.Join(", ", task.Placeholders)}", row.Place);
+                given = "";
+            }
             if (error is not null)
                 report.Skip(error, row.Place);
             else

@@ -1,12 +1,12 @@
 using System.Text.Json;
 using SelfJudge.Preferences.Serialization;
 
-namespace SelfJudge.Preferences.Data;
+namespace SelfJudge.Preferences.Records;
 
 /// <summary>A row's cells by their columns. A JSON object would be searched for each of them.</summary>
 internal sealed class RowCells(JsonElement row)
 {
-    private readonly Dictionary<string, JsonElement> _values = row.ByColumn();
+    private readonly Dictionary<string, JsonElement> _values = ByColumn(row);
 
     private HashSet<string> Spellings => field ??= new(_values.Keys, StringComparer.OrdinalIgnoreCase);
 
@@ -17,6 +17,15 @@ internal sealed class RowCells(JsonElement row)
         { ValueKind: JsonValueKind.String } text => text.GetString()!.ReplaceLineEndings("\n").Trim(),
         var value => JsonSerializer.Serialize(value, JsonStyle.Unescaped),
     };
+
+    /// <summary>Of two values with one name, the last counts.</summary>
+    public static Dictionary<string, JsonElement> ByColumn(JsonElement row)
+    {
+        Dictionary<string, JsonElement> values = [];
+        foreach (var cell in row.EnumerateObject())
+            values[cell.Name] = cell.Value;
+        return values;
+    }
 
     private JsonElement Find(string column) => _values.TryGetValue(column, out var value) ? value
         : Spellings.TryGetValue(column, out var own) ? _values[own] : default;

@@ -7,14 +7,14 @@ namespace SelfJudge.Preferences.Faithfulness;
 /// <param name="Phrases">How often each run of two or three words and marks occurs.</param>
 /// <param name="OpenColumns">Columns with many values, such as names. All values of one count as the same word.</param>
 /// <param name="MostCopied">The highest share of an example that is copied from its record.</param>
-internal sealed record Phrasing(Dictionary<string, int> Phrases, string[] OpenColumns, double MostCopied)
+internal sealed record StemPhrasing(Dictionary<string, int> Phrases, string[] OpenColumns, double MostCopied)
 {
     private const int CopiedRun = 4, MostClosedValues = 8;
     private const double CopyAllowance = 0.1;
 
     private PhraseCounts Counts => field ??= new(Phrases);
 
-    public static Phrasing Fit(IReadOnlyList<Description> examples)
+    public static StemPhrasing Fit(IReadOnlyList<Description> examples)
     {
         string[] open = [.. from cell in examples.SelectMany(example => example.Record.Cells)
                             group cell.Value by cell.Column into column

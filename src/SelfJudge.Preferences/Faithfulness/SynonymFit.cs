@@ -3,7 +3,7 @@ using MathNet.Numerics.Distributions;
 namespace SelfJudge.Preferences.Faithfulness;
 
 /// <summary>Learns the phrases that stand for a value: a code's meaning, a translation or a paraphrase.</summary>
-internal static class Synonyms
+internal static class SynonymFit
 {
     private const int LongestPhrase = 3, MostWordsOfValue = 12;
     private const double Precision = 0.8, Chance = 0.1, MostRows = 0.7, FewestStated = 0.4;

@@ -1,6 +1,6 @@
 using SelfJudge.Preferences.Templates;
 
-namespace SelfJudge.Grains.Replicas;
+namespace SelfJudge.Grains.Prompts;
 
 /// <summary>A policy replica, asked for the tokens of an answer. Its key is the name of its model host.</summary>
 [Alias("sj.IEncodingGrain")]
