@@ -33,9 +33,11 @@ internal sealed record CellHabits(RecordFormat Format, Lexicon Lexicon, Dictiona
         [
             .. text.Mentions.SelectMany(mention => CoverageOf(mention).FaultsOf(mention)),
             .. Negation.FaultsOf(text),
+            .. Negation.FalseContrastsOf(text),
             .. Frames.FaultsOf(text),
             .. Vocabulary.FaultsOf(text),
             .. Phrasing.FaultsOf(text),
+            .. Phrasing.SplicesOf(text),
             .. Collocations.FaultsOf(text),
             .. Rhythm.FaultsOf(text),
         ];

@@ -67,7 +67,10 @@ internal sealed class SharedCard(CommonTerms common, IReadOnlyList<string> colum
     {
         var coverage = ByColumn(habits.Columns, (_, column) => Of(column));
         var (targets, carriers, breakers) = habits.Negation;
-        var negation = new Negation(common.Of(targets), common.Of(carriers), common.Of(breakers));
+        var negation = new Negation(common.Of(targets), common.Of(carriers), common.Of(breakers))
+        {
+            Contrasts = common.Of(habits.Negation.Contrasts),
+        };
         var vocabulary = new Vocabulary(common.Of(habits.Vocabulary.Stating), common.Of(habits.Vocabulary.Wording));
         var rhythm = new Rhythm(habits.Rhythm.CellsOfSentence, habits.Rhythm.Echoing);
         return new(habits.Format, Of(habits.Lexicon), coverage, negation, vocabulary, Of(habits.Frames),

@@ -14,6 +14,10 @@ internal sealed record Negation(Dictionary<string, NegationTarget> Targets, Hash
     HashSet<string> Breakers)
 {
     private const double Precision = 0.75, CertaintyOfUnclear = 0.6;
+    private const int FewestContrasts = 3;
+
+    /// <summary>Words such as "but", which the examples put between a no and another cell.</summary>
+    public HashSet<string> Contrasts { get; init; } = [];
 
     public static Negation Fit(List<AlignedText> examples)
     {
@@ -31,10 +35,18 @@ internal sealed record Negation(Dictionary<string, NegationTarget> Targets, Hash
         foreach (var gap in gaps.Where(gap => IsNo(gap.Left) && gap is { Right: not null, Words: [_, ..] }))
             if (!negation.NegatorsIn(gap).Any())
                 (IsNo(gap.Right) ? negation.Carriers : negation.Breakers).UnionWith([gap.Words[0], gap.Joint]);
-        return negation;
+        return negation with { Contrasts = [.. ContrastsIn(gaps).Where(word => !negation.IsNegator(word))] };
     }
 
     public bool IsNegator(string word) => Targets.ContainsKey(word);
+
+    /// <summary>As in "It runs on Linux, but it has a Mac release".</summary>
+    public IEnumerable<Fault> FalseContrastsOf(AlignedText text) =>
+        from gap in Gap.AllOf(text)
+        where gap is { Left: not null, Right: not null } && !IsNo(gap.Left) && !IsNo(gap.Right)
+        from word in gap.Between
+        where Contrasts.Contains(word.Key)
+        select new Fault(FaultKind.Phrasing, "", 1) { Place = word.Start..word.End };
 
     public IEnumerable<Fault> FaultsOf(AlignedText text)
     {
@@ -64,6 +76,14 @@ internal sealed record Negation(Dictionary<string, NegationTarget> Targets, Hash
 
     private static NegationTarget TargetIn(Gap gap, int at) => IsNo(gap.After(at)) ? NegationTarget.Next
         : IsNo(gap.Before(at)) ? NegationTarget.Previous : NegationTarget.Neither;
+
+    private static IEnumerable<string> ContrastsIn(List<Gap> gaps) =>
+        from gap in gaps
+        where gap is { Left: not null, Right: not null }
+        from word in gap.Words
+        group IsNo(gap.Left) != IsNo(gap.Right) by word into uses
+        where uses.Count(differs => differs) >= Math.Max(FewestContrasts, Precision * uses.Count())
+        select uses.Key;
 
     private static Dictionary<string, NegationTarget> Negators(List<Gap> gaps)
     {

@@ -4,14 +4,16 @@ namespace SelfJudge.Preferences.Faithfulness;
 /// <param name="Phrases">How often each run of words and marks occurs.</param>
 internal sealed record PhraseCounts(Dictionary<string, int> Phrases)
 {
-    private const string End = ".";
+    private const string End = ".", Values = "[]";
+    private const double OddnessOfSplice = 0.8;
 
     private Dictionary<string, double> SettledAfter => field ??= Settled(Beginning);
 
     private Dictionary<string, double> SettledBefore => field ??= Settled(Ending);
 
     public static PhraseCounts Fit(List<AlignedText> examples) =>
-        new(examples.SelectMany(PhrasesOf).CountBy(phrase => phrase.Keys).ToDictionary());
+        new(examples.SelectMany(text => PhrasesOf(text).Concat(SurroundingsOf(text))).CountBy(phrase => phrase.Keys)
+            .ToDictionary());
 
     public static IEnumerable<string> Runs(string[] tokens, int length) =>
         tokens.Skip(length - 1).Select((_, start) => string.Join(' ', tokens, start, length));
@@ -30,6 +32,15 @@ internal sealed record PhraseCounts(Dictionary<string, int> Phrases)
         }
         where odd > 0
         select new Fault(FaultKind.Phrasing, "", odd) { Place = phrase.Place };
+
+    /// <summary>
+    /// Finds a phrase that enters a value like one example and leaves it like another: "is a side view game" and
+    /// "offers a side view perspective" give "is a side view perspective".
+    /// </summary>
+    public IEnumerable<Fault> SplicesOf(AlignedText text) =>
+        from phrase in SurroundingsOf(text)
+        where !Phrases.ContainsKey(phrase.Keys) && Knows(Ending(phrase.Keys))
+        select new Fault(FaultKind.Phrasing, "", OddnessOfSplice) { Place = phrase.Place };
 
     public bool Knows(string word) => SettledBefore.ContainsKey(word);
 
@@ -57,6 +68,16 @@ internal sealed record PhraseCounts(Dictionary<string, int> Phrases)
     // "It is a third person." ends where the examples always go on.
     private double Abruptness(string phrase) => Ending(phrase) == End || Phrases.ContainsKey(Ending(phrase))
         ? SettledAfter.GetValueOrDefault(Beginning(phrase)) : 0;
+
+    // Two words before any run of values, and the noun or verb after it.
+    private static IEnumerable<(string Keys, Range Place)> SurroundingsOf(AlignedText text)
+    {
+        var gaps = Gap.AllOf(text).Where(gap => gap.Words.Count > 0 || gap.Left is null || gap.Right is null).ToList();
+        foreach (var (before, after) in gaps.Zip(gaps.Skip(1)))
+            if (before is { Right: not null, Between: [.., { IsWording: true } first, { IsWording: true } second] }
+                && after.Between is [{ IsWording: true, Key.Length: > ColumnWords.ShortestRoot } last, ..])
+                yield return ($"{first.Key} {second.Key} {Values} {last.Key}", first.Start..last.End);
+    }
 
     // Each sentence is read by itself, so that it costs the same wherever it stands.
     private static IEnumerable<(string Keys, Range Place)> PhrasesOf(AlignedText text) =>
