@@ -45,7 +45,7 @@ internal sealed class PromptRewriting(IGrainFactory grains, string key, PromptRe
             : sampled with { Completions = [.. sampled.Completions, rewritten] };
     }
 
-    /// <summary>The row's triplets and one of its groups', without those whose winner is faulty too.</summary>
+    /// <summary>The row's triplets and one of its groups', without those whose winner is faulty or clumsy.</summary>
     public IReadOnlyList<Triplet> WithGroups(IReadOnlyList<Triplet> ofRow)
     {
         if (request.Rewriter is null)
@@ -55,7 +55,7 @@ internal sealed class PromptRewriting(IGrainFactory grains, string key, PromptRe
         return [.. ofRow.Where(HasSoundWinner), .. ofGroups.Select((triplet, i) => triplet with { Match = next + i })];
 
         bool HasSoundWinner(Triplet triplet) =>
-            triplet.Chosen.AsPassage(Habits, Habits.Format.Read(triplet.Prompt)).IsSound;
+            triplet.Chosen.AsPassage(Habits, Habits.Format.Read(triplet.Prompt)).IsWorthLearning;
     }
 
     private async Task Play(Draft draft, int round, List<IReadOnlyList<Cell>> groups)

@@ -36,7 +36,7 @@ internal static class TaskStages
         Branch = 1,
         Triplets = TripletPattern.BestAgainstFirst,
         // Of two answers that are about as good, the likelier wins, so that the model settles on one way to write.
-        Prior = new() { Weight = task.Rewrite ? 0.2 : 0.3 },
+        Prior = new() { Weight = task.Rewrite ? 0.1 : 0.3 },
         // Imitation changes only the decision in which the winner differs. DPO also moves what is right already.
         Loss = new() { NllWeight = 8 },
         Replay = 1,

@@ -20,6 +20,9 @@ internal sealed record Passage(IReadOnlyList<Cell> Cells, string Text, List<Faul
     /// <summary>Whether it is sound, and reads so much like the examples that no other text need be tried.</summary>
     public bool IsGood => IsSound && Oddness <= UsualOddness;
 
+    /// <summary>Whether it is sound, and has no clumsy phrase that could become a habit.</summary>
+    public bool IsWorthLearning => IsSound && Faults.TrueForAll(fault => fault.Certainty <= UsualOddness);
+
     /// <summary>How many of its words at most one example has.</summary>
     public int RareWords => Faults.Count(fault => fault.Kind == FaultKind.Unsupported);
 

@@ -11,6 +11,10 @@ internal sealed record PhraseCounts(Dictionary<string, int> Phrases)
 
     private Dictionary<string, double> SettledBefore => field ??= Settled(Ending);
 
+    // The commonest word after values is mostly the noun for the thing itself, such as "game".
+    private string Noun => field ??= Phrases.Where(phrase => phrase.Key.Split(' ') is [_, _, Values, _])
+        .GroupBy(phrase => phrase.Key.Split(' ')[^1], phrase => phrase.Value).MaxBy(uses => uses.Sum())?.Key ?? "";
+
     public static PhraseCounts Fit(List<AlignedText> examples) =>
         new(examples.SelectMany(text => PhrasesOf(text).Concat(SurroundingsOf(text))).CountBy(phrase => phrase.Keys)
             .ToDictionary());
@@ -39,7 +43,7 @@ internal sealed record PhraseCounts(Dictionary<string, int> Phrases)
     /// </summary>
     public IEnumerable<Fault> SplicesOf(AlignedText text) =>
         from phrase in SurroundingsOf(text)
-        where !Phrases.ContainsKey(phrase.Keys) && Knows(Ending(phrase.Keys))
+        where !Phrases.ContainsKey(phrase.Keys) && Knows(Ending(phrase.Keys)) && MixesKinds(phrase.Keys)
         select new Fault(FaultKind.Phrasing, "", OddnessOfSplice) { Place = phrase.Place };
 
     public bool Knows(string word) => SettledBefore.ContainsKey(word);
@@ -68,6 +72,14 @@ internal sealed record PhraseCounts(Dictionary<string, int> Phrases)
     // "It is a third person." ends where the examples always go on.
     private double Abruptness(string phrase) => Ending(phrase) == End || Phrases.ContainsKey(Ending(phrase))
         ? SettledAfter.GetValueOrDefault(Beginning(phrase)) : 0;
+
+    // Words that lead to one of the thing's parts, as "has a" does, may lead to its other parts too.
+    private bool MixesKinds(string phrase)
+    {
+        var beginning = Beginning(phrase);
+        var leadsToParts = SettledAfter.ContainsKey(beginning) && !Phrases.ContainsKey($"{beginning} {Noun}");
+        return leadsToParts == (phrase == $"{beginning} {Noun}");
+    }
 
     // Two words before any run of values, and the noun or verb after it.
     private static IEnumerable<(string Keys, Range Place)> SurroundingsOf(AlignedText text)
