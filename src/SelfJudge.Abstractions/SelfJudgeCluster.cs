@@ -24,6 +24,8 @@ public static class SelfJudgeCluster
     {
         services.TryAddSingleton(new LongCallOptions());
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IOutgoingGrainCallFilter, LongCalls>());
-        return services.Configure<ExceptionSerializationOptions>(o => o.SupportedNamespacePrefixes.Add(nameof(SelfJudge)));
+        // Orleans limits the placing of a grain with Polly, whose timeout it could not send to the caller.
+        return services.Configure<ExceptionSerializationOptions>(
+            options => options.SupportedNamespacePrefixes.UnionWith([nameof(SelfJudge), "Polly"]));
     }
 }

@@ -2,7 +2,9 @@ using System.Net;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
+using Orleans.Serialization;
 using Orleans.TestingHost;
+using Polly.Timeout;
 using SelfJudge.Abstractions;
 using SelfJudge.Answering;
 using SelfJudge.Hosting.Access;
@@ -39,6 +41,17 @@ public sealed class FailuresTests(ServingSilo silo) : IClassFixture<ServingSilo>
     [Fact]
     public void A_rejected_call_is_explained_without_its_stack() => Assert.Equal("the cluster no longer answers: gone",
         Failures.Explain(new OrleansException("gone\r\n   at Orleans.Connect()")));
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_timeout_in_placing_a_grain_reaches_its_caller_and_is_tried_again(bool isWrapped)
+    {
+        Exception timeout = new TimeoutRejectedException("too slow");
+        var serializer = silo.Server.Services.GetRequiredService<Serializer>();
+        var sent = serializer.SerializeToArray(isWrapped ? new TimeoutException("not placed", timeout) : timeout);
+        Assert.True(Failures.Classify(serializer.Deserialize<Exception>(sent)!).IsTransient);
+    }
 
     [Theory]
     [InlineData(404, "GET", "/api/runs/unknown")]

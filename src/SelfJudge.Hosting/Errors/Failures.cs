@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Text.RegularExpressions;
 using Microsoft.AspNetCore.Http;
+using Polly.Timeout;
 using SelfJudge.Abstractions;
 using SelfJudge.Answering;
 using SelfJudge.Answering.Replies;
@@ -51,7 +52,8 @@ internal static class Failures
         ForbiddenException => new(FailureKind.Forbidden),
         RegexMatchTimeoutException => new(FailureKind.Bug),
         OrleansException or TimeoutException or DbException or RedisException or NoModelHostException
-            or UnknownModelException or HostBusyException => new(FailureKind.Unavailable, IsTransient: true),
+            or UnknownModelException or HostBusyException or TimeoutRejectedException =>
+            new(FailureKind.Unavailable, IsTransient: true),
         // Their own clients have already tried again wherever that can help.
         ChatEndpointException or GraderException or ReplyChangedException or HostMemoryException
             or DeviceFailedException => new(FailureKind.Unavailable),
