@@ -14,6 +14,7 @@ internal static class DataReference
             Data can be one file or a folder of JSON Lines, JSON (both also gzipped), Parquet, CSV, TSV or `.xlsx`. A row's columns
             determine its layout, and other columns are ignored. `selfjudge data inspect --data FILE` counts the rows that are kept
             and skipped, and shows what a model would learn. One prompt in ten is held out, with all its pairs.
+            A task holds out one in five.
 
 
             """);
@@ -46,7 +47,9 @@ internal static class DataReference
             | a table | It needs a header line, commas, semicolons or tabs, and UTF-8 or UTF-16. A file with tabs needs no quoting. |
             | a title, a repeated header, or a `#` line too short to be a row | It is left out and named. |
             | a table of one column | Each unquoted line is one cell. |
-            | a workbook | The first sheet with known columns is read. Dates become ISO 8601. |
+            | a workbook | The first sheet with known columns is read. Dates become ISO 8601. Hidden rows are read. |
+            | totals, remarks, or further header rows | With `revision: 7`, they are left out and named. |
+            | two columns called `size` | The second is `size.1`. |
             | a number with a format, such as `15%` | A task reads what the sheet shows. Other runs read `0.15`. |
             | an error cell, such as `#N/A` | Its row is left out, or gets an `error`. A recipe needs `revision: 6`. |
             | the results of `submit` | The apostrophe that guards a text from a spreadsheet is removed. |

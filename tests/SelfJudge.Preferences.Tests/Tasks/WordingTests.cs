@@ -25,10 +25,11 @@ public sealed class WordingTests
     {
         var name = $"Bo{(char)('a' + n)}";
         var wood = new[] { "pine", "teak", "birch", "maple", "cedar" }[n % 5];
-        var (padded, stackable, said) = (n % 3) switch
+        var (padded, stackable, said) = (n / 2 % 4) switch
         {
             0 => ("yes", "yes", "padded and is stackable"),
             1 => ("yes", "no", "padded but is not stackable"),
+            2 => ("no", "no", "not padded and is not stackable"),
             _ => ("no", "yes", "not padded but is stackable"),
         };
         var opening = n % 2 == 0 ? $"is a {wood} stool" : $"has a {wood} frame";
