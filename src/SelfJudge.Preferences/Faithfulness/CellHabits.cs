@@ -11,6 +11,8 @@ internal sealed record CellHabits(RecordFormat Format, Lexicon Lexicon, Dictiona
     Negation Negation, Vocabulary Vocabulary, Frames Frames, PhraseCounts Phrasing, Collocations Collocations,
     Rhythm Rhythm, bool QuotesRows)
 {
+    public Spelling Spelling { get; init; } = new([]);
+
     /// <summary>Null unless the model has learned single sentences.</summary>
     public SentencePatterns? Sentences { get; init; }
 
@@ -21,7 +23,10 @@ internal sealed record CellHabits(RecordFormat Format, Lexicon Lexicon, Dictiona
         var columns = texts.SelectMany(text => text.Mentions).GroupBy(mention => mention.Column)
             .ToDictionary(column => column.Key, Coverage.Fit);
         return new(format, lexicon, columns, Negation.Fit(texts), Vocabulary.Fit(texts), Frames.Fit(texts),
-            PhraseCounts.Fit(texts), Collocations.Fit(texts), Rhythm.Fit(texts), texts.Exists(Quotes));
+            PhraseCounts.Fit(texts), Collocations.Fit(texts), Rhythm.Fit(texts), texts.Exists(Quotes))
+        {
+            Spelling = Spelling.Fit(texts),
+        };
     }
 
     public List<Fault> FaultsOf(string record, string text) => FaultsOf(new RowText(Format.Read(record), text));
@@ -39,6 +44,7 @@ internal sealed record CellHabits(RecordFormat Format, Lexicon Lexicon, Dictiona
             .. Phrasing.FaultsOf(text),
             .. Phrasing.SplicesOf(text),
             .. Collocations.FaultsOf(text),
+            .. Spelling.FaultsOf(text),
             .. Rhythm.FaultsOf(text),
         ];
         if (!QuotesRows && Quotes(text))

@@ -6,7 +6,7 @@ namespace SelfJudge.Preferences.Faithfulness;
 internal static class SynonymFit
 {
     private const int LongestPhrase = 3, MostWordsOfValue = 12;
-    private const double Precision = 0.8, Chance = 0.1, MostRows = 0.7, FewestStated = 0.4;
+    private const double Precision = 0.8, Chance = 0.1, ChanceOfExpected = 0.3, MostRows = 0.7, FewestStated = 0.4;
 
     public static Lexicon AddTo(Lexicon lexicon, List<RowText> examples)
     {
@@ -26,7 +26,7 @@ internal static class SynonymFit
                     group (text.Index, IsUnsaid: isMisread || mention.Places[word.Index] is null)
                     by (mention.Column, word.Item.Key);
         var found = words.ToLookup(word => word.Key.Column, word =>
-            (word.Key.Key, Phrases: Explain(word.Key.Key, word)));
+            (word.Key.Key, Phrases: Explain(word.Key.Column, word.Key.Key, word)));
         var extended = lexicon.With((name, column) =>
             column with { Synonyms = found[name].Where(word => word.Phrases.Count > 0).ToDictionary() });
         // A phrase that goes with a price, which texts never state, belongs to the product instead.
@@ -39,18 +39,25 @@ internal static class SynonymFit
         double ChanceOf(int hits, int uses, int among) => Hypergeometric.PMF(texts.Count, among, uses, hits);
 
         // Takes the phrase that explains most of the texts which lack the word, as long as that is hardly chance.
-        List<string> Explain(string key, IEnumerable<(int Index, bool IsUnsaid)> uses)
+        List<string> Explain(string column, string key, IEnumerable<(int Index, bool IsUnsaid)> uses)
         {
             var rows = uses.Select(use => use.Index).ToHashSet();
             var unsaid = uses.Where(use => use.IsUnsaid).Select(use => use.Index).ToHashSet();
+            var namesOfOthers = lexicon.Columns.Where(other => other.Key != column)
+                .SelectMany(other => other.Value.Names).Except(lexicon.Of(column).Names).ToHashSet();
+            // Writers who state a no have hardly left it out of the only two other texts, so less proof is enough.
+            var isExpected = key == ColumnWords.No && unsaid.Count == 2 && rows.Count > 2;
             List<string> synonyms = [];
             var best = from phrase in unsaid.SelectMany(text => phrases[text]).CountBy(phrase => phrase)
-                       where phrase.Value >= (char.IsDigit(key[0]) ? 2 : 3) && 3 * phrase.Value >= unsaid.Count
+                       where phrase.Value >= (isExpected || char.IsDigit(key[0]) ? 2 : 3)
+                       where 3 * phrase.Value >= unsaid.Count
                        let all = users[phrase.Key]
                        where all.Count(rows.Contains) >= Precision * all.Count() && 2 * phrase.Value > all.Count()
                        where rows.Count <= MostRows * texts.Count || phrase.Value >= Precision * rows.Count
-                       where ChanceOf(phrase.Value, all.Count(), unsaid.Count) * rivals[all.Count()] < Chance
+                       let chance = ChanceOf(phrase.Value, all.Count(), unsaid.Count) * rivals[all.Count()]
+                       where chance < (isExpected ? ChanceOfExpected : Chance)
                        let parts = phrase.Key.Split(' ')
+                       where !namesOfOthers.Overlaps(parts)
                        orderby phrase.Value descending, parts.Count(lexicon.Common.Contains), parts.Length descending
                        select phrase.Key;
             while (best.FirstOrDefault() is { } phrase)

@@ -76,6 +76,7 @@ internal sealed class SharedCard(CommonTerms common, IReadOnlyList<string> colum
         return new(habits.Format, Of(habits.Lexicon), coverage, negation, vocabulary, Of(habits.Frames),
             Of(habits.Phrasing), Of(habits.Collocations), rhythm, habits.QuotesRows)
         {
+            Spelling = new(ByColumn(habits.Spelling.Variants, (_, words) => common.Of(words))),
             Sentences = habits.Sentences is null ? null : Of(habits.Sentences),
         };
     }

@@ -9,6 +9,7 @@ internal sealed record Coverage(double Kept, Dictionary<string, double> Exceptio
     bool StaysWhole)
 {
     private const double Needed = 0.5, WeightOfColumn = 1.5, NearlyAlways = 0.97;
+    private const int FewestOmissions = 4;
 
     /// <summary>For a column that no example has.</summary>
     public static Coverage Unseen { get; } = new(Fault.Likely, [], [], StaysWhole: false);
@@ -21,6 +22,8 @@ internal sealed record Coverage(double Kept, Dictionary<string, double> Exceptio
         var exceptions = from word in words
                          let share = (word.Sum() + WeightOfColumn * kept) / (word.Count() + WeightOfColumn)
                          where share > Needed != kept > Needed
+                         // A few texts that seem to lack it may say it in other words.
+                         where share > Needed || word.Sum() == 0 || word.Count() - word.Sum() >= FewestOmissions
                          select (word.Key, share);
         var complete = mentions.Where(IsComplete).ToList();
         var orders = mentions.Select(OrderOf).OfType<string>().CountBy(order => order)

@@ -36,9 +36,10 @@ internal sealed record Frames(Dictionary<string, HashSet<string>> Places,
             var bare = column.Where(use => !use.Has(cues)).ToList();
             if (bare.Count > (1 - ExplainedShare) * column.Count())
                 continue;
+            var isExplained = bare.Count < (1 - OwnersShare) * column.Count();
             frames.Cues[column.Key] = cues;
-            frames.Bare[column.Key] = [.. bare.SelectMany(use => use.Sides)];
-            if (bare.Count < (1 - OwnersShare) * column.Count())
+            frames.Bare[column.Key] = [.. BareSides(column, cues, fewest: isExplained ? 2 : 1)];
+            if (isExplained)
                 frames.Explained.Add(column.Key);
         }
         return frames;
@@ -52,10 +53,20 @@ internal sealed record Frames(Dictionary<string, HashSet<string>> Places,
                 yield return new(FaultKind.Contradicted, cell.Key, Certainty) { Place = misplaced.Span };
             else if (cell.All(IsBare))
                 yield return new(FaultKind.Missing, cell.Key, Certainty) { Place = cell.First().Span };
+            else if (cell.FirstOrDefault(IsBorrowed) is { } borrowed)
+                yield return new(FaultKind.Phrasing, "", Certainty) { Place = borrowed.Span };
         }
         foreach (var cue in text.Sentences.SelectMany(LoneCues))
             yield return new(FaultKind.Phrasing, "", 1) { Place = cue.Start..cue.End };
     }
+
+    // One careless example must not make "is good" a way to give a rating.
+    private static IEnumerable<string> BareSides(IEnumerable<Use> uses, HashSet<string> cues, int fewest) =>
+        from use in uses
+        from side in use.Sides
+        group use.Has(cues) by side into side
+        where side.Count(hasCue => !hasCue) >= Math.Max(fewest, side.Count(hasCue => hasCue) / 2.0)
+        select side.Key;
 
     private static IEnumerable<Use> UsesOf(AlignedText text) =>
         from sentence in text.Sentences
@@ -76,6 +87,10 @@ internal sealed record Frames(Dictionary<string, HashSet<string>> Places,
         && !seen.Contains(use.Column)
         && seen.Any(owner => Cues.GetValueOrDefault(owner, []).Overlaps(place.Split(' ')))
         && (use.IsNumber || !Cues.GetValueOrDefault(use.Column, []).Overlaps(place.Split(' '))));
+
+    // "released in third person" follows two words that lead only to another column.
+    private bool IsBorrowed(Use use) => use.Places.Any(place => place.Split(' ') is [_, _, "_"]
+        && Places.GetValueOrDefault(place) is { Count: 1 } seen && !seen.Contains(use.Column));
 
     // A name or a longer value often explains itself.
     private bool IsBare(Use use) => (use.IsPlainWord || Explained.Contains(use.Column))
@@ -98,7 +113,7 @@ internal sealed record Frames(Dictionary<string, HashSet<string>> Places,
             where IsWording(offset)
             select Sentence[At + offset];
 
-        public string[] Sides => [$"{Beside(-1)?.Key} _", .. IsWording(1) || Beside(1)?.Mention is not null
+        public string[] Sides => [$"{Beside(-1)?.Key} _", .. IsWording(1) || Beside(1)?.Mention is { Truth: null }
             ? [$"_ {Beside(1)!.Key}"] : (string[])[]];
 
         public IEnumerable<string> Places

@@ -80,7 +80,7 @@ internal sealed record Negation(Dictionary<string, NegationTarget> Targets, Hash
     private static IEnumerable<string> ContrastsIn(List<Gap> gaps) =>
         from gap in gaps
         where gap is { Left: not null, Right: not null }
-        from word in gap.Words
+        from word in gap.Words.Take(1)
         group IsNo(gap.Left) != IsNo(gap.Right) by word into uses
         where uses.Count(differs => differs) >= Math.Max(FewestContrasts, Precision * uses.Count())
         select uses.Key;
@@ -106,7 +106,9 @@ internal sealed record Negation(Dictionary<string, NegationTarget> Targets, Hash
         Dictionary<string, NegationTarget> negators = [];
         while (candidates.Exists(word => word.cells.Exists(unexplained.Contains)))
         {
-            var best = candidates.MaxBy(word => word.cells.Count(unexplained.Contains));
+            // Among equals, "but" loses, because it also stands beside the negations that are already known.
+            var best = candidates.MaxBy(word =>
+                (word.cells.Count(unexplained.Contains), negators.Count == 0 ? 0 : -word.cells.Count));
             negators[best.Key] = best.target;
             unexplained.ExceptWith(best.cells);
         }

@@ -31,6 +31,8 @@ internal sealed record PhraseCounts(Dictionary<string, int> Phrases)
         let odd = keys switch
         {
             [var one, var other] when one == other => 1,
+            [[not '[', ..], ['[', _, ..], End] when Phrases.TryGetValue(Beginning(phrase.Keys), out var uses) =>
+                1 - 0.5 / (uses + 1),
             [.., End] => Abruptness(phrase.Keys),
             _ => Oddness(phrase.Keys) / (keys.Length - 1),
         }
