@@ -64,6 +64,7 @@ internal sealed class ServeCommand
         {
             own._model, own._name, own._adapters, own._samples, own._listen, own._key, own._origins, own._template, own._judgeTemplate,
             own._host, own._port, ThinkingOption.Create(), own._graders.Option, own._keep, own._config, own._strength,
+            RecallOption.Create(),
         };
         own._probe.AddTo(command);
         own._limits.AddTo(command);
@@ -126,6 +127,7 @@ internal sealed class ServeCommand
         var model = new ServedModel(parse.GetValue(_name) ?? NamedModel.ShortName(named), named)
         {
             NamedSamples = parse.GetResult(_samples) is { Implicit: false } ? parse.GetValue(_samples) : null,
+            Recall = RecallOption.Recalls(parse),
             Graders = graders,
             Strength = parse.GetValue(_strength),
             Judge = _probe.Resolve(parse),

@@ -45,12 +45,14 @@ internal sealed class SubmissionView(Submission submission, string? file, string
 
         var answers = submission.Rows.Count(row => row.IsAsked);
         var errors = submission.Rows.Select(row => row.Error).OfType<string>().ToList();
-        var kept = _count - answers - errors.Count;
+        var recalled = submission.Rows.Count(row => row.Origin == CellOrigin.Recalled);
+        var kept = _count - answers - recalled - errors.Count;
         var variants = errors.RemoveAll(error => error.StartsWith(VariantRows.Reason, StringComparison.Ordinal));
         var hasOtherErrors = errors.Exists(error => error != PreferenceFiles.EmptyPrompt);
         var empty = errors.Count;
         Say(Counted(answers, "answer") + (submission.PlaysEveryRow ? " by tournament" : "")
             + (file is null ? "" : $" in {file}")
+            + (recalled > 0 ? $", {Counted(recalled, "text")} by people recalled" : "")
             + (kept > 0 ? $", {Counted(kept, "filled cell")} kept" : "")
             + (variants > 0 ? $", {Counted(variants, "variant")} passed over" : "")
             + (empty > 0 ? $", and {Counted(empty, "row")} {(hasOtherErrors ? "with an error" : "without a prompt")}"

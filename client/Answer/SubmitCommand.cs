@@ -20,7 +20,8 @@ internal sealed class SubmitCommand
     private readonly Argument<string> _prompts = new("prompts")
     {
         Description = "JSON Lines, JSON, CSV, TSV, .xlsx or Parquet with a column \"prompt\" or \"messages\", or a .txt file with a "
-            + "prompt in each line. - reads standard input. An \"id\" is copied to the result.",
+            + "prompt in each line. - reads standard input. An \"id\" is copied to the result. "
+            + "For a model that fills a sheet, give a sheet with its columns.",
     };
 
     private readonly Option<ColumnPaths?> _columns = CommonOptions.Columns();
@@ -57,10 +58,11 @@ internal sealed class SubmitCommand
     public static Command Create()
     {
         var own = new SubmitCommand();
-        var command = new Command("submit", "Answer a batch of prompts, each by a tournament among the model's own completions.")
+        var command = new Command("submit", "Answer a batch of prompts, with tournaments among the model's samples.")
         {
             own._prompts, own._columns, own._samples, own._model, own._output, own._short, own._detach, own._template,
             SeparatorOption.Create(), ThinkingOption.Create(), own._judgeTemplate, own._graders.Option,
+            RecallOption.Create(),
         };
         ImportOptions.AddTo(command);
         own._learn.AddTo(command);
@@ -167,6 +169,7 @@ internal sealed class SubmitCommand
             Columns = parse.GetValue(_columns),
             Samples = Given(_samples),
             Sampling = _sampling.Overrides(parse),
+            Recall = RecallOption.Recalls(parse),
             Seed = Given(_sampling.Seed),
         });
         var run = await client.StartBatch(parse.GetValue(_model) ?? NamedModel.NewestRun(), options, cancellation);
@@ -194,7 +197,7 @@ internal sealed class SubmitCommand
             .Thinking(ThinkingOption.Of(parse));
         model = _probe.Resolve(parse).AppliedTo(_steering.Configured(parse, model).GradedBy(graders), parse.GetValue(_samples) > 1);
         var stop = parse.GetValue(_stop) ?? [];
-        model = parse.GetResult(_samples) is { Implicit: true } ? model.ByDoubt() : model;
+        model = parse.GetResult(_samples) is { Implicit: true } ? model.ByDoubt(RecallOption.Recalls(parse)) : model;
         return model with
         {
             Sampling = _sampling.Resolve(parse, model.Sampling),

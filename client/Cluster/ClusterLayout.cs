@@ -25,15 +25,21 @@ internal sealed record ClusterLayout((string Kind, string Address)? Store, strin
     /// <summary>The values of <c>--grader</c>, which every silo gets.</summary>
     public IReadOnlyList<string> Graders { get; init; } = [];
 
+    /// <summary>The file of access tokens, which every silo gets; null if there is none.</summary>
+    public string? Tokens { get; init; }
+
     public string Address => Store is var (kind, address) ? $"{kind}://{address}/{ClusterId ?? SelfJudgeCluster.DefaultId}"
         : $"{new IPEndPoint(Listen, _ports[_first!].Numbers[1])}";
 
-    public Uri Pages => new($"http://127.0.0.1:{(PagesPort > 0 ? PagesPort : _ports[_first!].Numbers[2])}/cluster");
+    public Uri Pages => new($"{PagesHost}:{(PagesPort > 0 ? PagesPort : _ports[_first!].Numbers[2])}/cluster");
 
     /// <summary>The command by which another machine joins; null if none can.</summary>
     public string? JoinCommand => Store is null || Tls is null || IPAddress.IsLoopback(Listen) ? null
         : string.Join(' ', [PastedCommand.Name, "silo", .. StoreArguments, "--model-host NAME --listen ADDRESS --tls-cert ADDRESS.pem",
             "--tls-key ADDRESS.key --tls-ca ca.pem"]);
+
+    private string PagesHost => Tokens is null || IPAddress.IsLoopback(Listen) ? "http://127.0.0.1"
+        : new UriBuilder("https", $"{Listen}").Uri.GetLeftPart(UriPartial.Authority);
 
     private string[] StoreArguments => Store is var (kind, address)
         ? ["--clustering", kind, $"--{kind}", address, "--cluster-id", ClusterId ?? SelfJudgeCluster.DefaultId]
@@ -57,6 +63,8 @@ internal sealed record ClusterLayout((string Kind, string Address)? Store, strin
         else
             arguments.AddRange(["--model-host", silo.Name, "--device", silo.Device, "--workers", $"{silo.Workers}", .. OfHosts]);
         arguments.AddRange(Graders.Select(grader => $"--grader={grader}"));
+        if (Tokens is not null)
+            arguments.AddRange(["--tokens", Tokens]);
         if (Tls is { } tls)
             arguments.AddRange(["--tls-cert", tls.Certificate, "--tls-key", tls.Key, "--tls-ca", tls.Authority]);
         if (isFirst)

@@ -27,8 +27,9 @@ internal sealed class RunResults(RunFolder folder, Recipe recipe)
     {
         if (RunNames.TryFind(named) is { } own && own.LoadRecipe() is not { Task: null, Batch: null } and var planned)
             return new(own, planned);
-        var runs = KnownRuns.WithRecipes(KnownRuns.Noted().Where(run => File.Exists(run.BatchPrompts)))
-            .FindAll(run => run.Recipe.Batch?.Name == named || run.Folder.Name == named || run.Folder.Id == named);
+        var submitted = KnownRuns.Noted().Where(run => File.Exists(run.BatchPrompts) || Path.Exists(run.Submitted));
+        var runs = KnownRuns.WithRecipes(submitted)
+            .FindAll(run => FileOf(run.Recipe) == named || run.Folder.Name == named || run.Folder.Id == named);
         if (runs.Count == 0)
             return null;
         var (folder, recipe) = runs.MaxBy(run => RunModels.Began(run.Folder));
@@ -63,6 +64,8 @@ internal sealed class RunResults(RunFolder folder, Recipe recipe)
         return waits && result is null ? RunExecutor.Cancelled : code;
     }
 
+    private static string? FileOf(Recipe recipe) => recipe.Batch?.Name ?? Path.GetFileName(recipe.Data.Pairs);
+
     private static async Task<BatchStatus[]> BatchesCalled(string named, ClusterAddress cluster)
     {
         await using var session = await Session.Connect(cluster);
@@ -83,11 +86,15 @@ internal sealed class RunResults(RunFolder folder, Recipe recipe)
             await using var connection = RunAddress.Find(folder) is null && LocalCluster.State is { } local
                 ? await RunConnection.Open(ClusterAddress.Parse(local.Cluster) with { Tls = local.Tls }, folder.Id)
                 : await RunConnection.Open(folder, null);
+            RunStatus? before = null;
             for (var said = DateTime.MinValue; ; await Task.Delay(LookPeriod, cancellation))
             {
                 var status = await connection.GetStatus();
                 if (!waits || RunView.IsOver(status.State))
                     return status;
+                if (status.Stage == before?.Stage && status.Step < before.Step)
+                    Notes.Say("note: the run was interrupted, and repeats the steps since its last checkpoint");
+                before = status;
                 if (DateTime.UtcNow - said < LinePeriod)
                     continue;
                 said = DateTime.UtcNow;

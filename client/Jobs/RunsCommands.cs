@@ -6,6 +6,7 @@ using SelfJudge.Answering.Models;
 using SelfJudge.Client.SharedOptions;
 using SelfJudge.Client.Train;
 using SelfJudge.CommandLine;
+using SelfJudge.Hosting.Clustering;
 using SelfJudge.Hosting.Sessions;
 using SelfJudge.Preferences.Evaluation;
 using SelfJudge.Runs.Folders;
@@ -92,6 +93,8 @@ internal static class RunsCommands
         Say(folder.Name, state == RunSummary.InCluster ? await RunList.AskCluster(folder) : state,
             summary.Stage.Length == 0 ? ", before its first step" : $", {summary.Stage} {summary.Position}",
             File.Exists(folder.Result) ? new Dictionary<string, double>() : summary.Figures);
+        foreach (var served in ServedRuns.Local().Where(own => RunId.Of(own.Model) == folder.Id))
+            Console.WriteLine($"the local cluster serves it as {served.Name}");
         var shown = LineageView.Print(folder);
         if (!File.Exists(folder.Result))
         {

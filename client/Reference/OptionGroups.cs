@@ -40,6 +40,8 @@ internal static class OptionGroups
         ("demo", "Training", "--seed --seeds --all --judge-form"),
         ("demo", "With a chat model", "--model --align --questions --validation --set"),
         ("align", "With examples", "--from --system --whole-texts"),
+        ("submit", "With examples", "--no-recall"),
+        ("serve", "With examples", "--no-recall"),
         ("data inspect", "Trying a grader", "--grader --rows --samples --max-new-tokens"),
         ("serve", "Serving",
             "--name --host --port --api-key-env --allow-origin --keep --max-requests --request-timeout"),

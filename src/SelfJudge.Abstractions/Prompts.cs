@@ -109,6 +109,14 @@ public sealed record PromptRequest
     [Id(26)]
     internal int? RewriteWithin { get; init; }
 
+    /// <summary>Names the weights of policy and judge if they cannot change, so that rows may share work.</summary>
+    [Id(27)]
+    internal string? FrozenAs { get; init; }
+
+    /// <summary>A longer row is written by sentences at once.</summary>
+    [Id(28)]
+    internal int? MostCellsOfWhole { get; init; }
+
     /// <summary>The counts that guide a rewriting; null if there is to be none.</summary>
     internal CellHabits? Rewriter => RewriteWithin is not null && Feedback == FeedbackKind.Tournament
         && Scoring?.Weights is FaithfulnessScore { Rewrites: true } judge ? judge.Cells : null;

@@ -61,15 +61,17 @@ internal sealed record ScoredCompletion([property: Id(0)] int[] PromptIds, [prop
     [property: Id(2)] double Grade, [property: Id(3)] double Score);
 
 [GenerateSerializer, Immutable, Alias("sj.FaithfulnessScore")]
-internal record struct FaithfulnessSurrogate([property: Id(0)] string Json);
+internal record struct FaithfulnessSurrogate([property: Id(0)] string Json, [property: Id(1)] PackedHabits? Cells);
 
 [RegisterConverter]
 internal sealed class FaithfulnessConverter : IConverter<FaithfulnessScore, FaithfulnessSurrogate>
 {
     public FaithfulnessScore ConvertFromSurrogate(in FaithfulnessSurrogate surrogate) =>
-        JsonSerializer.Deserialize<FaithfulnessScore>(surrogate.Json)!;
+        JsonSerializer.Deserialize<FaithfulnessScore>(surrogate.Json)! with { Cells = surrogate.Cells?.Unpack() };
 
-    public FaithfulnessSurrogate ConvertToSurrogate(in FaithfulnessScore value) => new(JsonSerializer.Serialize(value));
+    public FaithfulnessSurrogate ConvertToSurrogate(in FaithfulnessScore value) => new(
+        JsonSerializer.Serialize(value with { Cells = null }),
+        value.Cells is null ? null : PackedHabits.Of(value.Cells));
 }
 
 [GenerateSerializer, Immutable, Alias("sj.Probe")]

@@ -22,7 +22,9 @@ public sealed partial class ExampleTests
         Assert.Equal(82, Rows("next/examples.jsonl").Count);
         Assert.Equal(CountedBy("shop", "a tall") + 1, CountedBy("next", "a tall"));
         Assert.Equal(Cells("next/answers.jsonl", "answer")[..16], Cells("next/answers.jsonl", "answer")[16..]);
-        Assert.Contains("only blank cells are filled", await Succeed("results", "next", "--out", "same.csv"));
+        Assert.Contains("to check: 8 of 8", await Succeed("results", "next", "--out", "fresh.csv"));
+        var header = File.ReadLines(_folder["fresh.csv"]).First().Replace("\"", "");
+        Assert.EndsWith("label,doubt,check,answer_hash,job", header);
         Assert.Equal(3, (await Succeed("show", "next")).Split('\n').Count(line => line.Contains("; plant: ")));
         Directory.Delete(_folder["shop"], recursive: true);
         Assert.Contains("to check: ",

@@ -226,7 +226,7 @@ internal sealed partial class AnswerFile(string? path, AnswerForm form, IReadOnl
 
     private string LineOf(BatchPrompt prompt, string answer, IEnumerable<object?> ratings, string job)
     {
-        var value = (prompt.Given is null ? null : InputTable.RowOf(prompt).Value(AnswerColumn))
+        var value = (prompt.Given is null || prompt.IsFilled ? null : InputTable.RowOf(prompt).Value(AnswerColumn))
             ?? JsonSerializer.SerializeToElement(Shape.Fill is null ? answer : answer.Trim());
         var cell = form == AnswerForm.Csv ? CsvCells.Of(value, Shape.Separator) : Json(value);
         var middle = Cells(prompt, Trailing).Concat(Ratings.Names.Zip(ratings, Own));

@@ -82,7 +82,8 @@ internal sealed class Answerer(SubmittedModel model, SamplingOptions sampling, i
 
     private static string Newer(SubmittedModel model) =>
         model.ProbeText() + (model is { Steering: null, Stop: [] } ? "" : JsonSerializer.Serialize(new { model.Steering, model.Stop }))
-        + model.StrengthText() + (model.TournamentDoubt is { } doubt ? $"from doubt {doubt}" : "");
+        + model.StrengthText() + (model.TournamentDoubt is { } doubt ? $"from doubt {doubt}" : "")
+        + (model.Recalls ? "recalls" : "");
 
     private static string Hashed(MatchPrior prior, SubmittedModel model)
     {

@@ -27,7 +27,7 @@ internal sealed class CsvCopy
             if (rows.GetValueOrDefault(KeyOf(prompt.Columns)) is { Count: > 0 } same)
                 _numbers.Add(same.Dequeue());
             else
-                _numbers.Add(prompt.IsAsked ? throw ImportFile.Changed(file) : 0);
+                _numbers.Add(prompt.IsFilled ? throw ImportFile.Changed(file) : 0);
     }
 
     /// <param name="answers">By the places of their prompts.</param>

@@ -15,7 +15,7 @@ internal interface IResultSource
 
     /// <summary>Null if the run answers no batch and fills no sheet.</summary>
     static IResultSource? Of(RunFolder run, Recipe recipe) => recipe.Batch is not null ? new LearningBatch(run, recipe)
-        : recipe.Task?.Fill is not null ? new FilledSheet(run, recipe) : null;
+        : recipe.FillsSheet ? new FilledSheet(run, recipe) : null;
 
     /// <summary>That of the model which answers; null if it has no task.</summary>
     ValueTask<TaskCard?> FindCard();

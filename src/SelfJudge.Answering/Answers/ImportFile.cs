@@ -30,9 +30,9 @@ internal sealed class ImportFile(string path, bool withDoubtful)
         var copy = CopierOf(input, sheet);
         var answers = new Dictionary<int, string>();
         var doubtful = 0;
-        foreach (var (place, (_, result)) in rows.Index().Where(row => row.Item.Prompt.IsAsked))
+        foreach (var (place, (_, result)) in rows.Index().Where(row => row.Item.Prompt.IsFilled))
         {
-            var isDoubtful = !string.IsNullOrEmpty(result.Check);
+            var isDoubtful = result is { Check: [_, ..], ByPerson: false };
             doubtful += isDoubtful ? 1 : 0;
             if ((withDoubtful || !isDoubtful) && (result.Response ?? result.Answer).Trim() is [_, ..] answer)
                 answers[place] = answer;
@@ -59,6 +59,8 @@ internal sealed class ImportFile(string path, bool withDoubtful)
     {
         if (input.Shape.Fill is not { } fill)
             throw new UserError("--for-import fills a sheet's blank cells, so it needs a model of 'align --fill'");
+        if (input.Shape.IsRefreshed)
+            throw new UserError("these rows came from earlier results: submit the original sheet with --for-import");
         sheet ??= input.Shape.Source;
         if (sheet is null || !RowFiles.Ends(sheet, ".csv", ".tsv", ".txt", RowFiles.Workbook))
             throw new UserError($"these rows are not known to be of one .csv, .tsv or .xlsx file: {Instead}");

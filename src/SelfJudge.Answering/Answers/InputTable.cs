@@ -11,7 +11,8 @@ internal sealed record InputTable(List<string> Columns, TableShape Shape, bool H
     public List<string> EarlierColumns => [.. Columns.Except([.. Shape.Unnamed, .. Shape.Dates])];
 
     /// <summary>The rows of its workbook that have their answer already.</summary>
-    public IEnumerable<int> GivenRows => Prompts.Where(prompt => prompt.Given is not null).Select(p => p.SheetRow);
+    public IEnumerable<int> GivenRows =>
+        Prompts.Where(prompt => prompt is { Given: not null, IsFilled: false }).Select(prompt => prompt.SheetRow);
 
     public static async Task<InputTable> Of(IAsyncEnumerable<BatchPrompt> prompts, bool keepsPrompts)
     {

@@ -18,10 +18,6 @@ using SelfJudge.Runs.Stages;
 
 namespace SelfJudge.Answering.Answers;
 
-/// <summary>What a user may choose for a learning batch. All else is as in the run that it continues.</summary>
-internal sealed record LearningChoices(int? Samples, double? Kl, SamplingOverrides Sampling, ulong? Seed = null,
-    double? LearningRate = null, bool Yardstick = true, string? ServeAs = null);
-
 /// <summary>A run that answers a batch of prompts and learns from their tournaments, seen as a batch.</summary>
 internal sealed class LearningBatch(RunFolder folder, Recipe recipe) : IResultSource
 {
@@ -45,8 +41,9 @@ internal sealed class LearningBatch(RunFolder folder, Recipe recipe) : IResultSo
     private string VersionColumn => field ??= ResultColumns.Free(ResultColumns.Version,
         [.. Places().SelectMany(row => InputTable.RowOf(row.Prompt).EnumerateObject().Select(c => c.Name)).Distinct()]);
 
-    private TaskCard? Card =>
-        recipe.Task is null ? null : field ??= ((ExampleData)DataCatalog.Load(recipe, folder)).Card;
+    private ExampleData? Data => recipe.Task is null ? null : field ??= (ExampleData)DataCatalog.Load(recipe, folder);
+
+    private TaskCard? Card => Data?.Card;
 
     private int OfStep => recipe.Stages[0].Prompts;
 
@@ -62,16 +59,9 @@ internal sealed class LearningBatch(RunFolder folder, Recipe recipe) : IResultSo
     {
         var (batch, rows) = Plan(earlier, folder, prompts, choices);
         check(batch.Recipe);
-        batch.Store(rows);
-        try
-        {
-            return await begin(batch.Recipe);
-        }
-        catch (Exception e) when (e is UnauthorizedAccessException or RecipeException)
-        {
-            new RunRemoval(folder, keepsResult: false).Remove();
-            throw;
-        }
+        return await SubmittedRun.Start(folder, batch.Recipe, Store, begin);
+
+        void Store() => JsonLines.Write(folder.BatchPrompts, rows, PromptResult.Json);
     }
 
     private static (LearningBatch Batch, IEnumerable<BatchPrompt> Rows) Plan(Continuation earlier, RunFolder folder,
@@ -81,9 +71,9 @@ internal sealed class LearningBatch(RunFolder folder, Recipe recipe) : IResultSo
             throw earlier.Earlier.Task is null ? NoJudge(earlier.Run.Name)
                 : new UserError($"{earlier.Run.Name} cannot judge answers of this kind: leave out --learn, or align "
                     + "the original model again with a --grader");
-        var next = earlier.Next(needsWinner: true);
+        var next = choices.AppliedTo(earlier.Next(needsWinner: true), earlier.Run.Name);
         var sampling = earlier.Earlier.Answering.With(choices.Sampling);
-        var stage = StageOf(next, choices, earlier.Run.Name);
+        var stage = next.Stages[0];
         // Only its template and length are used, so the earlier run need not have its weights yet.
         var model = new SubmittedModel(folder.Name, RunModels.Chain("", next, folder, null), [], sampling)
             .GradedBy(next.Judge.Graders);
@@ -92,23 +82,16 @@ internal sealed class LearningBatch(RunFolder folder, Recipe recipe) : IResultSo
         var rows = prompts.Read(model);
         GraderSet.CheckRows(next.Judge.Graders.IntersectBy(next.TrainingGraders(), g => g.Name), BatchPrompt.Asked(rows));
         var count = BatchPrompt.Asked(rows).Count();
-        var trained = sampling with { MaxNewTokens = next.Sampling.MaxNewTokens };
+        if (next.Task is not null && rows.Any(row => row is { Given: not null, Origin: CellOrigin.Input }))
+            Notes.Say($"note: filled cells are kept. To teach new ones, use 'align --model {earlier.Run.Name} --data'");
         var recipe = next with
         {
-            ServeAs = choices.ServeAs,
-            Continues = next.Continues! with
-            {
-                Yardstick = choices.Yardstick,
-                Sampling = trained == next.Sampling ? null : next.Sampling,
-            },
-            Seed = choices.Seed ?? next.Seed,
             Batch = new()
             {
                 Name = NamedModel.ShortName(prompts.Name),
                 Prompts = count,
                 MaxNewTokens = sampling.MaxNewTokens,
             },
-            Sampling = trained,
             Stages = [stage with { Steps = 1 + (count - 1) / stage.Prompts }],
         };
         recipe = RecipeFile.With(recipe, $"continuing {earlier.Run.Name}", []);
@@ -119,18 +102,6 @@ internal sealed class LearningBatch(RunFolder folder, Recipe recipe) : IResultSo
     public static UserError NoJudge(string model) =>
         new($"a batch teaches a run that has a judge, and {model} is none. Make one with 'align --model {model}' and "
             + "--data, --teacher or --grader, and name that run. An adapter needs 'convert --merge' first");
-
-    /// <summary>Makes the run's folder, from which any process can then start or resume it.</summary>
-    private void Store(IEnumerable<BatchPrompt> rows)
-    {
-        RunMarker.Claim(folder, RunMarker.Run);
-        // Two submissions may have chosen the same name.
-        using var held = new FileStream(folder.Lock, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
-        if (File.Exists(folder.Recipe))
-            throw new UserError($"{folder.Path} holds a run already: give the new run another name");
-        JsonLines.Write(folder.BatchPrompts, rows, PromptResult.Json);
-        RunOrigin.Write(folder, recipe);
-    }
 
     /// <summary>Each row of the file, with the step that answers it and its place there.</summary>
     public IEnumerable<(int Index, BatchPrompt Prompt, int Step, int Place)> Places(int from = 0)
@@ -153,7 +124,9 @@ internal sealed class LearningBatch(RunFolder folder, Recipe recipe) : IResultSo
             if (!prompt.IsAsked)
                 yield return (prompt, PromptResult.Unanswered(job, index, prompt));
             else if (played.MoveNext() && (played.Current.Step, played.Current.PromptIndex) == (step, place))
-                yield return (prompt, ResultOf(job, index, prompt, played.Current).Reviewed(Card));
+                yield return Data?.Recalled.Find(prompt.ToTurns()) is { } text
+                    ? (prompt.Recalling(text), PromptResult.Unanswered(job, index, prompt.Recalling(text)))
+                    : (prompt, ResultOf(job, index, prompt, played.Current).Reviewed(Card));
             else
                 throw new InvalidDataException($"{folder.Tournaments} lacks the answer of row {index}: put it back");
     }
@@ -175,20 +148,6 @@ internal sealed class LearningBatch(RunFolder folder, Recipe recipe) : IResultSo
         var cells = JsonObject.Create(InputTable.RowOf(prompt))!;
         cells[VersionColumn] = version;
         return prompt with { Columns = JsonSerializer.SerializeToElement(cells) };
-    }
-
-    private static StageRecipe StageOf(Recipe next, LearningChoices choices, string earlier)
-    {
-        var stage = next.Stages[0] with { Samples = choices.Samples ?? next.Stages[0].Samples };
-        if (choices.LearningRate is { } rate)
-            stage = stage with { LearningRate = rate };
-        if (choices.Kl is { } kl)
-            stage = stage with { Kl = kl, Loss = new(), Labels = new() };
-        if (stage.Kl == 0)
-            throw new UserError($"at a distance of 0, {earlier} learns nothing: give --kl 5, or leave out --learn");
-        return stage.Samples > 1 && next.Sampling.With(choices.Sampling).Temperature > 0 ? stage
-            : throw new UserError("a batch learns from samples that differ: give --samples 2 or more, and a "
-                + "--temperature above 0");
     }
 
     private static PromptResult ResultOf(string job, int index, BatchPrompt prompt, TournamentRow row)

@@ -38,7 +38,7 @@ internal sealed class PackedAnswers
                 throw Foreign($"row {i + 1} has another prompt");
             else if (i == _packed.Count && (_own is null || cells[^1] != ""))
                 _packed.Add(lineOf(input.Prompts[i], cells));
-            else if (input.Prompts[i].IsAsked && names.Zip(cells).Any(IsOurs))
+            else if (input.Prompts[i].IsFilled && names.Zip(cells).Any(IsOurs))
                 throw Foreign($"row {i + 1} was filled in since the last answer");
 
         bool IsOurs((string Name, string Text) cell) => !string.IsNullOrWhiteSpace(cell.Text)

@@ -8,6 +8,7 @@ using SelfJudge.Preferences.Recipes;
 using SelfJudge.Preferences.Tasks;
 using SelfJudge.Preferences.Templates;
 using SelfJudge.Runs.Reporting;
+using SelfJudge.Runs.Reviews;
 
 namespace SelfJudge.Answering.Answers;
 
@@ -34,8 +35,18 @@ internal sealed record BatchPrompt(IReadOnlyList<PromptTurn> Turns, JsonElement?
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Given { get; init; }
 
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public CellOrigin Origin { get; init; }
+
     [JsonIgnore]
     public bool IsAsked => Error is null && Given is null;
+
+    /// <summary>Whether results write into its cell, be it the model's answer or a person's.</summary>
+    [JsonIgnore]
+    public bool IsFilled => IsAsked || Origin == CellOrigin.Recalled;
+
+    /// <summary>With a person's text for its answer.</summary>
+    public BatchPrompt Recalling(string text) => this with { Given = text, Origin = CellOrigin.Recalled };
 
     /// <summary>The values of its row, one in each line.</summary>
     public string CellsText() => Columns is not { ValueKind: JsonValueKind.Object } row ? ""
@@ -68,6 +79,7 @@ internal sealed record BatchPrompt(IReadOnlyList<PromptTurn> Turns, JsonElement?
         Columns = row.Columns,
         Error = row.Error,
         Given = row.Given,
+        Origin = row.Origin,
         Shape = index == 0 ? row.Shape : null,
         SheetRow = row.Shape?.Workbook is { } own && own.Path == first.Shape?.Workbook?.Path ? (int)row.Number : 0,
     };
@@ -127,6 +139,30 @@ internal sealed partial class PromptFile(string path, string name, ColumnPaths? 
         }
     }
 
+    /// <summary>A temporary file that the caller writes.</summary>
+    public static async Task<PromptFile> Make(string name, Func<string, Task> write)
+    {
+        var folder = Directory.CreateTempSubdirectory("selfjudge-prompts-");
+        try
+        {
+            var file = Path.Combine(folder.FullName, Path.GetFileName(name));
+            await write(file);
+            return new PromptFile(file, name, null) { Temporary = folder };
+        }
+        catch
+        {
+            folder.Delete(recursive: true);
+            throw;
+        }
+    }
+
+    /// <summary>A task's answers go back into an uploaded workbook, so that must outlive this object.</summary>
+    public async Task KeepWorkbook(ReviewBook book)
+    {
+        if (Taught is not null && RowFiles.Ends(path, RowFiles.Workbook))
+            await book.KeepUpload(await File.ReadAllBytesAsync(path));
+    }
+
     /// <summary>Reads all prompts once, and says what is noteworthy. Returns their number.</summary>
     /// <param name="model">It is asked for after the first rows were read, so that a wrong file is reported before a model is fetched.
     /// </param>
@@ -177,7 +213,8 @@ internal sealed partial class PromptFile(string path, string name, ColumnPaths? 
 
     /// <summary>The prompts that <see cref="Check"/> has seen.</summary>
     public IEnumerable<BatchPrompt> Read(SubmittedModel model) =>
-        BatchPrompt.OfRows(Rows(new DataReport(), model.Graders is not null)).Select((prompt, index) => prompt with
+        BatchPrompt.OfRows(Rows(new DataReport(), model.Graders is not null).Select(model.Recalled().Recall))
+        .Select((prompt, index) => prompt with
         {
             IsCut = _cut.Contains(index),
             Shape = index > 0 || Taught is null && model.Graders is null ? prompt.Shape
@@ -191,9 +228,27 @@ internal sealed partial class PromptFile(string path, string name, ColumnPaths? 
 
     public void Dispose() => Temporary?.Delete(recursive: true);
 
-    private IEnumerable<PromptRow> Rows(DataReport report, bool forGraders) =>
-        Taught is { } task ? TaskRows.Prompts(path, task, report, columns, forGraders)
-            : PreferenceFiles.StreamQuestions(path, report, columns, forGraders, isBatch: true);
+    /// <summary>Runs a reader of the file. Its errors get the name that the user knows.</summary>
+    public T Named<T>(Func<T> read)
+    {
+        try
+        {
+            return read();
+        }
+        catch (Exception e) when (e is DataException or UserError && Temporary is not null)
+        {
+            throw new UserError(e.Message.Replace(path, name, StringComparison.Ordinal));
+        }
+    }
+
+    private IEnumerable<PromptRow> Rows(DataReport report, bool forGraders)
+    {
+        if (Taught is not { } task)
+            return PreferenceFiles.StreamQuestions(path, report, columns, forGraders, isBatch: true);
+        var rows = TaskRows.Prompts(path, task, report, columns, forGraders);
+        return task is { RefreshesResults: true, Fill: not null } && columns is null && TaskRows.HoldsResults(path)
+            ? ReturnedResults.Refreshed([.. rows]) : rows;
+    }
 
     private static string EndingOf(string file, bool hasColumns)
     {

@@ -73,8 +73,26 @@ internal sealed record PromptResult(int Index, string Job, IReadOnlyList<PromptT
     [JsonPropertyName(ResultColumns.Hash), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Hash { get; init; }
 
-    public static PromptResult Unanswered(string job, int index, BatchPrompt prompt) =>
-        new(index, job, prompt.Turns, prompt.Given ?? "", -1, [], [], []) { Id = prompt.Id, Error = prompt.Error };
+    /// <summary>Whether a person has written or confirmed the answer.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool ByPerson { get; init; }
+
+    public static PromptResult Unanswered(string job, int index, BatchPrompt prompt)
+    {
+        var text = prompt.Given ?? "";
+        PromptResult own = new(index, job, prompt.Turns, text, -1, [], [], []) { Id = prompt.Id, Error = prompt.Error };
+        return prompt.Origin switch
+        {
+            CellOrigin.Input => own,
+            CellOrigin.Unknown => own with { Doubt = 100, Check = "an earlier answer, which nobody has checked" },
+            _ => own with
+            {
+                ByPerson = true,
+                Check = Corrections.ByPerson,
+                Hash = AnswerHash.Of(prompt.Turns[^1].Content, text),
+            },
+        };
+    }
 
     public static PromptResult Of(string job, BatchPrompt prompt, PromptOutcome outcome) =>
         Of(job, prompt.ToTurns(), outcome) with { Id = prompt.Id, PromptCut = prompt.IsCut };
@@ -87,16 +105,25 @@ internal sealed record PromptResult(int Index, string Job, IReadOnlyList<PromptT
     /// <summary>The result with its review, if its model has a task.</summary>
     public PromptResult Reviewed(TaskCard? card)
     {
-        if (card is null || Completions.ElementAtOrDefault(Winner) is not { } winner)
+        if (card is null || Completions.ElementAtOrDefault(Winner) is null)
             return this;
-        var answer = new TaskAnswer(Prompt[^1].Content, Response ?? Answer, winner.LogProb, winner.Tokens,
-            winner.Finish == FinishReason.Length);
-        var review = Review.Of(card, answer with { IsInputCut = PromptCut });
+        var answer = ToAnswer();
+        var review = Review.Of(card, answer);
         return this with
         {
             Doubt = review.Doubt,
             Check = review.Check,
             Hash = AnswerHash.Of(answer.Input, answer.Text)
+        };
+    }
+
+    /// <summary>Its winner. It must have one.</summary>
+    public TaskAnswer ToAnswer()
+    {
+        var (_, _, finish, tokens, logProb) = Completions[Winner];
+        return new(Prompt[^1].Content, Response ?? Answer, logProb, tokens, finish == FinishReason.Length)
+        {
+            IsInputCut = PromptCut,
         };
     }
 

@@ -10,6 +10,9 @@ internal sealed class UsersWorkbook(string path, string[] names, InputTable inpu
 {
     private readonly string[] _added = [.. names.Except(place.Columns)];
 
+    // The columns of earlier results, which are written anew or emptied.
+    private readonly string[] _reused = input.Shape.IsRefreshed ? [.. ResultColumns.AddedTo([.. place.Columns])] : [];
+
     // A begun file is the better original, because it keeps what its owner has done to it since.
     private string? Original => IsBegun(path) ? path : place.IsUnchanged() ? place.Path : null;
 
@@ -59,14 +62,15 @@ internal sealed class UsersWorkbook(string path, string[] names, InputTable inpu
         }
         var sheet = SheetValues.Load(original, place.Sheet);
         var read = input.Columns.Except(input.Shape.Unnamed).Select(name => Array.IndexOf(place.Columns, name));
-        var added = (original == path ? Begun(sheet) : null)
+        var added = (original == path || _added.Length == 0 ? Begun(sheet) : null)
             ?? AddedColumns.Place(sheet, place.Header, [.. read], _added);
         if (added.AreApart)
             Warn("other cells are in the way, so sorting the table leaves the new columns behind. Before you sort, "
                 + $"extend the table or the selection to column {WorkbookFile.LettersOf(added.Last)}");
-        var cells = from row in input.Prompts.Zip(rows).Skip(written)
-                    from name in row.First.IsAsked && input.Shape.Fill is { } fill ? _added.Union([fill]) : _added
-                    select new NewCell(row.First.SheetRow, PlaceOf(name, added), row.Second.Value(name));
+        // Rows that still wait must not keep their earlier results.
+        var waiting = Enumerable.Repeat(JsonElement.Parse("{}"), _reused.Length > 0 ? input.Prompts.Count : 0);
+        var cells = input.Prompts.Zip(rows.Concat(waiting)).Skip(written)
+            .SelectMany(row => CellsOf(row.First, row.Second, added));
         new WorkbookCopy(sheet, added, PlaceOf(input.Shape.Fill, added), input.GivenRows, [.. cells])
             .Write(original, stream, Warn);
         return true;
@@ -75,15 +79,21 @@ internal sealed class UsersWorkbook(string path, string[] names, InputTable inpu
     /// <exception cref="UserError">An answer would replace a formula.</exception>
     public static void CheckFormulas(string file, SheetValues sheet, int column, IEnumerable<BatchPrompt> prompts)
     {
-        if (prompts.FirstOrDefault(p => p.IsAsked && sheet.Formulas.Contains((p.SheetRow, column))) is { } row)
+        if (prompts.FirstOrDefault(p => p.IsFilled && sheet.Formulas.Contains((p.SheetRow, column))) is { } row)
             throw new UserError($"{file}: the cell {CellRange.Address(row.SheetRow, column)} looks blank, but has a "
                 + "formula: clear such cells, or write the results as .csv");
     }
 
     private static bool IsBegun(string file) => new FileInfo(file) is { Exists: true, Length: > 0 };
 
+    private IEnumerable<NewCell> CellsOf(BatchPrompt prompt, JsonElement row, AddedColumns added) =>
+        from name in _added.Union(_reused).Union(prompt.IsFilled && input.Shape.Fill is { } fill ? [fill] : [])
+        let blank = _reused.Length > 0 ? JsonSerializer.SerializeToElement("") : (JsonElement?)null
+        select new NewCell(prompt.SheetRow, PlaceOf(name, added), row.Value(name) ?? blank);
+
     private AddedColumns? Begun(SheetValues sheet) =>
-        sheet.RecordAt(place.Header, asShown: false).Cells.AsSpan().IndexOf(_added) is >= 0 and var first
+        _added.Length == 0 ? new(place.Header, WorkbookFile.MostColumns, [])
+        : sheet.RecordAt(place.Header, asShown: false).Cells.AsSpan().IndexOf(_added) is >= 0 and var first
             ? new(place.Header, first, _added) : null;
 
     private int PlaceOf(string? name, AddedColumns added) =>

@@ -4,6 +4,7 @@ using System.Text.Json.Serialization;
 using SelfJudge.Abstractions;
 using SelfJudge.Modeling.Checkpoints;
 using SelfJudge.Modeling.Tokenizers;
+using SelfJudge.Preferences.Data.Tasks;
 using SelfJudge.Preferences.Faithfulness;
 using SelfJudge.Preferences.Judging;
 using SelfJudge.Preferences.Probes;
@@ -12,7 +13,9 @@ using SelfJudge.Preferences.Sampling;
 using SelfJudge.Preferences.Settings;
 using SelfJudge.Preferences.Tasks;
 using SelfJudge.Preferences.Templates;
+using SelfJudge.Runs.Folders;
 using SelfJudge.Runs.Graders;
+using SelfJudge.Runs.Logs;
 using SelfJudge.World;
 
 namespace SelfJudge.Answering.Models;
@@ -60,6 +63,10 @@ internal sealed record SubmittedModel(string Name, IReadOnlyList<ModelReference>
     /// <summary>The doubt from which a batch's row gets a tournament; null if every row does.</summary>
     public int? TournamentDoubt { get; init; }
 
+    /// <summary>Whether a record for which its run has a person's text gets that text.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool Recalls { get; init; }
+
     /// <summary>The system message of all its examples, if it has no task that would add it.</summary>
     [JsonIgnore]
     public string? TaughtSystem { get; init; }
@@ -68,7 +75,10 @@ internal sealed record SubmittedModel(string Name, IReadOnlyList<ModelReference>
     public bool PrefersTemplates { get; init; }
 
     /// <summary>Its task, by the rules of the run that taught it.</summary>
-    public TaskRecipe? Taught() => Card?.Task.Under(new(Chain[0].Revision ?? Revisions.Latest));
+    public TaskRecipe? Taught() => Card is null ? null
+        : Chain[0].Revision is { } revision ? Card.Task.Under(new(revision))
+        // A card names no revision, but earlier ones had no exact records.
+        : Card.Task.Under(new(Revisions.Latest)) with { RefreshesResults = Card.Task.ExactRecords };
 
     /// <summary>What judges on top of it; null if graders or its templates do.</summary>
     public IJudgeWeights? Weights() =>
@@ -105,8 +115,20 @@ internal sealed record SubmittedModel(string Name, IReadOnlyList<ModelReference>
     };
 
     /// <summary>The model as it answers if nobody names a number of samples: its judge decides what is tried.</summary>
-    public SubmittedModel ByDoubt() => Weights() is FaithfulnessScore { ChecksFacts: true }
-        ? this with { TournamentDoubt = Card!.TournamentDoubt } : this;
+    /// <param name="recalls">False asks it even where a person has written the answer.</param>
+    public SubmittedModel ByDoubt(bool recalls = true) => Card is null ? this : this with
+    {
+        TournamentDoubt = Weights() is FaithfulnessScore { ChecksFacts: true } ? Card.TournamentDoubt : null,
+        Recalls = recalls && Graders is null && Strength == 1
+            && FindRun()?.LoadRecipe().Rules.KeepsPeoplesTexts == true,
+    };
+
+    /// <summary>The run in whose folder it lies; null for an export or a copy.</summary>
+    public RunFolder? FindRun() => Chain[^1].Folder is { } folder ? DialogueTemplates.RunOf(folder) : null;
+
+    /// <summary>They are in its run's folder and not in its own, so that no export has them.</summary>
+    public PeoplesTexts Recalled() =>
+        Recalls && FindRun() is { } run ? new(TaskLogs.ReadExamples(run)) : PeoplesTexts.None;
 
     /// <summary>Whether it writes a faulty answer again, sentence by sentence.</summary>
     public bool Rewrites() => TournamentDoubt is not null && Weights() is FaithfulnessScore { Rewrites: true };

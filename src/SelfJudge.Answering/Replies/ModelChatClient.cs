@@ -37,6 +37,8 @@ internal sealed class ModelChatClient(Func<Task<ModelClient>> open, string name,
         {
             var parts = parser.Feed(piece.Text, piece.End is not null);
             var update = new ChatResponseUpdate(ChatRole.Assistant, ContentsOf(parts)) { ResponseId = id, MessageId = id, ModelId = name };
+            if (best is { IsByPerson: true })
+                update.AdditionalProperties = new() { ["by_person"] = true };
             if (piece.End is { } end)
             {
                 update.FinishReason = end.Finish != FinishReason.Stop ? ChatFinishReason.Length

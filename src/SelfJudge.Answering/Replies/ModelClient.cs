@@ -5,6 +5,7 @@ using SelfJudge.Answering.Models;
 using SelfJudge.Answering.Tools;
 using SelfJudge.Grains.Judging;
 using SelfJudge.Grains.Prompts;
+using SelfJudge.Preferences.Data.Tasks;
 using SelfJudge.Preferences.Faithfulness;
 using SelfJudge.Preferences.Feedback;
 using SelfJudge.Preferences.Judging;
@@ -21,6 +22,9 @@ namespace SelfJudge.Answering.Replies;
 internal sealed record BestOfN(IReadOnlyList<ReplyPiece> Samples, Bracket Bracket)
 {
     public ReplyPiece Champion => Samples[Bracket.Champion];
+
+    /// <summary>Whether its only sample is a person's text.</summary>
+    public bool IsByPerson { get; init; }
 }
 
 /// <summary>
@@ -47,6 +51,8 @@ internal sealed class ModelClient(IGrainFactory grains, SubmittedModel model, bo
     public IReadOnlyList<ModelReference> Parts => ModelsOf(model, isOneEnough);
 
     public ChatFormat Format => field ??= new ChatFormat(model.Encoder()?.Dialogue);
+
+    private PeoplesTexts Recalled => field ??= model.Recalled();
 
     private PriorRequest? Prior => PriorRequest.Of(model.Prior, model.Reference is [.., var reference] ? reference.Id : null);
 
@@ -121,14 +127,20 @@ internal sealed class ModelClient(IGrainFactory grains, SubmittedModel model, bo
 
     /// <summary>Whether a request that names no number of samples gets a <see cref="Rewritten"/> answer.</summary>
     /// <remarks>Some options only mean something for a text that is drawn in one piece.</remarks>
-    public bool Rewrites(ReplyRequest request) => model.Rewrites() && request.Steering?.IsBound != true
-        && request is { Prompt: { Turns: not null, Text: "" }, Alternatives: null, CacheSalt: null, Stop: [] };
+    public bool Rewrites(ReplyRequest request) => request.Steering?.IsBound != true
+        && request is { Prompt: { Turns: { } turns, Text: "" }, Alternatives: null, Stop: [] }
+        && (model.Rewrites() && request.CacheSalt is null || Recalled.Find(turns) is not null);
 
     /// <summary>Answers as a batch does: greedily, and if that is doubtful by a tournament and by sentences.</summary>
     public async Task<BestOfN> Rewritten(ReplyRequest request, CancellationToken cancellation)
     {
         // This refuses a prompt that is too long, which a prompt's grain would cut.
         var opening = await Reply(request with { Sampling = request.Sampling with { MaxNewTokens = 1 } }, cancellation);
+        if (Recalled.Find(request.Prompt.Turns!) is { } text)
+        {
+            var end = opening[0].End! with { Finish = FinishReason.Stop };
+            return new([new ReplyPiece(0, text, [], end)], Bracket.Of(1, 0)) { IsByPerson = true };
+        }
         var asked = PromptOf(0, request.Prompt.Turns!, model.Card!.Samples, request.Seeds[0], request.Sampling);
         var outcome = await AskPromptGrain($"reply/{Guid.NewGuid():N}", asked with { Steering = request.Steering },
             cancellation);
@@ -224,6 +236,8 @@ internal sealed class ModelClient(IGrainFactory grains, SubmittedModel model, bo
             Steering = ReplySteering.For(model.Card, model.Steering),
             Stop = [.. model.Stop],
             TournamentDoubt = model.TournamentDoubt,
+            FrozenAs = $"{model.Id}\n{model.JudgeId}",
+            MostCellsOfWhole = model.Card?.MostCellsOfWhole,
             RewriteWithin = model.Rewrites() && model.Stop is [] ? model.Card!.RewriteWithin(sampling) : null,
             Branch = BranchOf(sampling),
         };

@@ -98,7 +98,7 @@ public sealed partial class PromptGrain(PromptGrainOptions options, Serializer s
         Activity?.Begin(Key, request);
         try
         {
-            return await SampleAndCompare(PromptRewriting.SeededByRow(request), cancellation);
+            return await SampleAndCompare(PromptRewriting.Prepared(request), cancellation);
         }
         catch
         {
@@ -114,12 +114,16 @@ public sealed partial class PromptGrain(PromptGrainOptions options, Serializer s
         var job = GrainActivity.JobOf(Key);
         _wait = PromptWait.Samples;
         var time = ServiceProvider.GetRequiredService<TimeProvider>();
-        var began = time.GetUtcNow();
-        var sampled = await Sample(request, cancellation);
-        var sampling = new PromptSpan("Sampled", request.PolicyHost, began, time.GetUtcNow());
         var rewriting = new PromptRewriting(GrainFactory, Key, request, time, cancellation);
-        sampled = await rewriting.Extend(sampled);
-        PromptSpan[] written = [sampling, .. rewriting.Rounds];
+        var sampled = await rewriting.OfLongRow();
+        if (sampled is null)
+        {
+            var began = time.GetUtcNow();
+            sampled = await Sample(request, cancellation);
+            rewriting.Rounds.Add(new("Sampled", request.PolicyHost, began, time.GetUtcNow()));
+            sampled = await rewriting.Extend(sampled);
+        }
+        PromptSpan[] written = [.. rewriting.Rounds];
         var view = new PromptView(request.Training?.Step ?? 0, request.Index, request.Turns, sampled.Completions, null);
         _wait = PromptWait.Judge;
         _latest = view with { Timeline = written };

@@ -1,5 +1,6 @@
 using SelfJudge.Abstractions;
 using SelfJudge.Preferences.Faithfulness;
+using SelfJudge.Preferences.Judging;
 using SelfJudge.Preferences.Randomness;
 using SelfJudge.Preferences.Records;
 using SelfJudge.Preferences.Rewriting;
@@ -17,32 +18,33 @@ internal sealed class PromptRewriting(IGrainFactory grains, string key, PromptRe
 {
     private readonly List<Triplet> _triplets = [];
 
-    /// <summary>Empty if the row was not rewritten.</summary>
+    /// <summary>How the row's texts were written.</summary>
     public List<PromptSpan> Rounds { get; } = [];
 
     private CellHabits Habits => request.Rewriter!;
 
     private List<Cell> Row => field ??= Habits.Format.Read(request.Turns[^1].Content);
 
+    private bool CanRewrite => request.Rewriter is not null && Row.Count > 1 && Row.TrueForAll(c => c.Column != "");
+
     /// <summary>Like a greedy answer, a rewritten one is the same in any place of any sheet, and when served.</summary>
-    public static PromptRequest SeededByRow(PromptRequest request) =>
+    public static PromptRequest Prepared(PromptRequest request) =>
         request is { Training: null, Rewriter: not null, Sampling.GreedyFirst: true }
-            ? request with { Seed = Seeds.Derive(0, request.Turns[^1].Content) } : request;
+            ? WithSampledLikelihoods(request) with { Seed = Seeds.Derive(0, request.Turns[^1].Content) } : request;
+
+    /// <summary>The only text of a row that is too long to be written whole; null for any other row.</summary>
+    public async Task<SampleResponse?> OfLongRow() =>
+        CanRewrite && Row.Count > request.MostCellsOfWhole && await Rewrite([], []) is { } text
+            ? new([], [text], "") : null;
 
     /// <summary>The samples, and the rewritten text if there is one.</summary>
     public async Task<SampleResponse> Extend(SampleResponse sampled)
     {
-        if (request.Rewriter is null || Row.Count < 2 || Row.Exists(cell => cell.Column == ""))
+        if (!CanRewrite)
             return sampled;
         var texts = sampled.Completions.Select(sample => sample.AsPassage(Habits, Row)).ToList();
-        if (texts.Exists(text => text.IsGood))
-            return sampled;
-        var draft = new Draft(Habits, Row, isLearned: request.Training is not null);
-        texts.ForEach(draft.Add);
-        for (var round = 0; round < Draft.Rounds && draft.GroupsOf(round) is [_, ..] groups; round++)
-            await Play(draft, round, groups);
-        return await Assemble(draft.Best(), sampled.Completions) is not { } rewritten ? sampled
-            : sampled with { Completions = [.. sampled.Completions, rewritten] };
+        return texts.Exists(text => text.IsGood) || await Rewrite(sampled.Completions, texts) is not { } rewritten
+            ? sampled : sampled with { Completions = [.. sampled.Completions, rewritten] };
     }
 
     /// <summary>The row's triplets and one of its groups', without those whose winner is faulty or clumsy.</summary>
@@ -58,11 +60,36 @@ internal sealed class PromptRewriting(IGrainFactory grains, string key, PromptRe
             triplet.Chosen.AsPassage(Habits, Habits.Format.Read(triplet.Prompt)).IsWorthLearning;
     }
 
+    // A model that judges its own samples knows their likelihoods from drawing them, and need not read them again.
+    private static PromptRequest WithSampledLikelihoods(PromptRequest request) =>
+        request is not { Prior: null, Scoring.Weights: FaithfulnessScore judge }
+        || request.JudgeModel != request.PolicyModel ? request : request with
+        {
+            Prior = new(judge.Weights.Likelihood, PriorUnit.Token, null),
+            Scoring = new(Scorer.None) { Weights = judge with { Weights = judge.Weights with { Likelihood = 0 } } },
+        };
+
+    private async Task<Completion?> Rewrite(IReadOnlyList<Completion> samples, List<Passage> texts)
+    {
+        var draft = new Draft(Habits, Row, isLearned: request.Training is not null);
+        texts.ForEach(draft.Add);
+        for (var round = 0; round < Draft.Rounds && draft.GroupsOf(round) is [_, ..] groups; round++)
+            await Play(draft, round, groups);
+        return await Assemble(draft.Best(), samples);
+    }
+
+    private Task<GroupOutcome> PlayGroup(IReadOnlyList<Cell> cells, int place)
+    {
+        var asked = GroupPlay.RequestFor(request, cells);
+        var tournament = $"{key}/group-{place}";
+        return request.FrozenAs is null ? GroupPlay.Play(grains, tournament, asked, cancellation)
+            : SentenceGrain.Ask(grains, tournament, asked, cancellation);
+    }
+
     private async Task Play(Draft draft, int round, List<IReadOnlyList<Cell>> groups)
     {
         var began = time.GetUtcNow();
-        var played = await Task.WhenAll(groups.Select((cells, place) =>
-            GroupPlay.Play(grains, $"{key}/group-{place}", GroupPlay.RequestFor(request, cells), cancellation)));
+        var played = await Task.WhenAll(groups.Select(PlayGroup));
         List<WrittenPassage> shown = [];
         foreach (var (cells, outcome) in groups.Zip(played))
         {
@@ -93,6 +120,6 @@ internal sealed class PromptRewriting(IGrainFactory grains, string key, PromptRe
         // Its tokens share the likelihood with which its sentences were written, which saves reading it once more.
         var ofToken = (float)(passages.Sum(passage => passage.LogProb) / ids.Length);
         return new(ids, Array.ConvertAll(ids, _ => ofToken), FinishReason.Stop, Seeds.Derive(request.Seed, "rewritten"),
-            samples.Min(sample => sample.PolicyVersion), text);
+            samples.Select(sample => sample.PolicyVersion).DefaultIfEmpty().Min(), text);
     }
 }

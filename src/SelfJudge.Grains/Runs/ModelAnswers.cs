@@ -60,7 +60,7 @@ internal sealed class ModelAnswers(string runId, RunRequest request, Recipe reci
     }
 
     /// <summary>Has a prompt grain answer a row of a task as it would in a batch, by its doubt.</summary>
-    public Task<PromptOutcome> Play(LoadedModel model, int index, IReadOnlyList<Turn> prompt,
+    public Task<PromptOutcome> Play(LoadedModel model, int index, IReadOnlyList<Turn> prompt, int? mostCellsOfWhole,
         CancellationToken cancellation) => grains.GetGrain<IPromptGrain>($"{_models}/{model.Host}/{index}").Play(new()
         {
             Revision = recipe.Revision,
@@ -78,6 +78,8 @@ internal sealed class ModelAnswers(string runId, RunRequest request, Recipe reci
             Branch = 1,
             TournamentDoubt = card.TournamentDoubt,
             RewriteWithin = int.MaxValue,
+            FrozenAs = _models,
+            MostCellsOfWhole = mostCellsOfWhole,
         }, cancellation);
 
     /// <summary>The model on each host that can load it, beginning with the trainer's.</summary>

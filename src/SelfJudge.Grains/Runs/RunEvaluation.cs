@@ -18,6 +18,7 @@ using SelfJudge.Runs.Evaluation;
 using SelfJudge.Runs.Folders;
 using SelfJudge.Runs.Judging;
 using SelfJudge.Runs.Logs;
+using SelfJudge.Runs.Reviews;
 
 namespace SelfJudge.Grains.Runs;
 
@@ -83,9 +84,9 @@ internal sealed class RunEvaluation(string runId, RunRequest request, Recipe rec
     {
         if (task.Warning is not null)
             warn(task.Warning);
-        if (recipe is { Task.Fill: not null, Batch: null })
+        if (recipe.FillsSheet)
             await new SheetFill(recipe, folder, Examples!, Answers, _phases).Run(chosen);
-        return await Task.Run(() => TaskSummary.WithAnswers(task, Examples!.Card, folder, recipe));
+        return await Task.Run(() => new RunReview(folder, recipe, Examples!).AddTo(task));
     }
 
     private async Task Answer(PairedScores? paired)

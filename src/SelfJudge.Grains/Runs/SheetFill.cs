@@ -1,5 +1,6 @@
 using SelfJudge.Abstractions;
 using SelfJudge.Grains.Training;
+using SelfJudge.Modeling.Checkpoints;
 using SelfJudge.Preferences.Data.Tasks;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Runs.Folders;
@@ -11,9 +12,13 @@ namespace SelfJudge.Grains.Runs;
 internal sealed class SheetFill(Recipe recipe, RunFolder folder, ExampleData data, ModelAnswers answers,
     EvaluationPhases phases)
 {
+    private int? _mostCellsOfWhole;
+
     public async Task Run(string model)
     {
-        var rows = data.Rows.ConvertAll(row => new FilledRow(row));
+        if (recipe.AllStages.FirstOrDefault(stage => stage.Name == model) is { } made)
+            _mostCellsOfWhole = TaskFile.Find(folder.OutputOf(recipe, made))?.MostCellsOfWhole;
+        var rows = data.Sheet.ConvertAll(row => new FilledRow(row));
         var blank = Enumerable.Range(0, rows.Count).Where(i => rows[i].Row is { Given: null, Error: null }).ToList();
         using var journal = await Task.Run(() => TaskLogs.OpenFilled(folder, rows));
         var saved = JsonLines.CountWhole(folder.Filled);
@@ -34,13 +39,13 @@ internal sealed class SheetFill(Recipe recipe, RunFolder folder, ExampleData dat
 
     private async Task<FilledRow> Answer(int index, LoadedModel model, CancellationToken cancellation)
     {
-        var row = data.Rows[index];
+        var row = data.Sheet[index];
         if (data.Card.Judge.Cells is null || recipe.HasGraders())
         {
             var greedy = recipe.Answering with { Temperature = 0 };
             return new(row, Stored(await answers.Sample(model, row.Prompt, 0, greedy, cancellation)));
         }
-        var outcome = await answers.Play(model, index, row.Prompt, cancellation);
+        var outcome = await answers.Play(model, index, row.Prompt, _mostCellsOfWhole, cancellation);
         var others = outcome.Completions.Where(sample => sample.Text != outcome.Champion.Text);
         return new(row, Stored(outcome.Champion)) { Others = [.. others.Select(Stored)] };
     }

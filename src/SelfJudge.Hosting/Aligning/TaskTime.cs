@@ -20,8 +20,8 @@ internal sealed class TaskTime(ExampleData data, RecipeOverrides settings, TimeS
     /// <exception cref="UserError">The time is too short.</exception>
     public Recipe Fit(Recipe recipe, RunSpeeds speeds)
     {
-        var blank = recipe.Task!.Fill is null ? 0 : data.Rows.Count(row => row is { Given: null, Error: null });
-        var rewriting = recipe.Task.Rewrite ? AnswersOfRewriting * speeds.Answer : 0;
+        var blank = recipe.FillsSheet ? data.Sheet.Count(row => row is { Given: null, Error: null }) : 0;
+        var rewriting = recipe.Task!.Rewrite ? AnswersOfRewriting * speeds.Answer : 0;
         var answering = (2 * data.HeldOut.Count + blank) * speeds.Answer + blank * rewriting;
         double OfStep(StageRecipe stage) =>
             speeds.Steps[stage.Name] + (stage.Spec.IsRollout ? stage.Prompts * rewriting : 0);

@@ -93,6 +93,7 @@ internal sealed class BatchExecution(string id, StoredFile input, BatchPlan plan
                 if (Progress.Done == input.Lines && await IsWhole(cancellation))
                 {
                     await CheckScored(cancellation);
+                    await PrepareReview(cancellation);
                     return;
                 }
                 if (time.GetUtcNow() >= PausedUntil)
@@ -137,6 +138,19 @@ internal sealed class BatchExecution(string id, StoredFile input, BatchPlan plan
                 all.Add(PromptResult.FromJson(result.Lines[0]));
         if (all is { Prompts: > 0, Scored: 0 })
             throw new UserError(AnswerTally.NothingScored);
+    }
+
+    private async Task PrepareReview(CancellationToken cancellation)
+    {
+        if (plan is { Endpoint: null, Models: [{ Model.Card: { } card }] })
+            await ReviewedSheet.Prepare(new(new BatchReviewStore(id, records)), card, Results());
+
+        async IAsyncEnumerable<PromptResult> Results()
+        {
+            for (var index = 0; index < input.Lines; index++)
+                if (await records.Read(id, index).WaitAsync(cancellation) is { } stored)
+                    yield return PromptResult.FromJson(stored.Lines[0]);
+        }
     }
 
     private async Task Recount(CancellationToken cancellation)

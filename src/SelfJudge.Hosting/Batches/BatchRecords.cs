@@ -37,6 +37,7 @@ internal sealed class BatchRecords(string batch, RecordStore records)
     public async Task Remove(int prompts)
     {
         await records.RemoveAll(batch, prompts);
+        await new BatchReviewStore(batch, records).Remove();
         await new AnswerIndex(batch, records).Remove(prompts);
         await records.RemoveAll(_seal, 1);
     }

@@ -24,6 +24,7 @@ internal static class ClusterBatches
                 throw new UserError($"{prompts.Name} changed while it was read: submit it again");
             var id = JobIds.OfNewBatch();
             await grains.GetGrain<IBatchGrain>(id).Start(new BatchRequest(input, $"best of {samples} by {name}", plan.ToJson()));
+            await prompts.KeepWorkbook(ReviewGrain.BookOf(grains, id));
             return id;
         }
         catch (Exception e) when (e is UserError or UnauthorizedAccessException)

@@ -12,6 +12,9 @@ public sealed record BatchAnswer(int Index, string Prompt, string Answer, string
     /// <summary>What a person should look at; null if the doubt is low.</summary>
     public string? Check { get; init; }
 
+    /// <summary>Whether a person has written or confirmed the answer. Its check then says so.</summary>
+    public bool IsByPerson { get; init; }
+
     /// <summary>The hash of input and answer, by which a later run tells whether a person has corrected it.</summary>
     public string? Hash { get; init; }
 }

@@ -33,6 +33,9 @@ public sealed record LearnOptions
     /// <summary>Whether the run is measured against the one before, and rejected if it is clearly worse.</summary>
     public bool Yardstick { get; init; } = true;
 
+    /// <summary>Whether a task's row gets the text that a person has written or confirmed for its record.</summary>
+    public bool Recall { get; init; } = true;
+
     /// <summary>The name under which the cluster serves the new model, unless the run is rejected.</summary>
     public string? ServeAs { get; init; }
 }

@@ -77,6 +77,7 @@ public sealed class RunHandle
                     Doubt = row.Doubt,
                     Check = row.Check,
                     Hash = row.Hash,
+                    IsByPerson = row.ByPerson,
                 };
         }
         await WaitAsync(cancellation).ConfigureAwait(false);

@@ -145,14 +145,14 @@ public sealed class SelfJudgeClient : IAsyncDisposable
         var folder = RunNames.New(options.Output, "");
         using var prompts = await PromptFile.Open(options.Prompts, options.Columns, cancellation);
         var choices = new LearningChoices(options.Samples, options.Kl, options.Sampling, options.Seed,
-            options.LearningRate, options.Yardstick, options.ServeAs);
-        return await LearningBatch.Start(earlier, folder, prompts, choices, Check, recipe => Start(recipe, folder));
+            options.LearningRate, options.Yardstick, options.ServeAs, options.Recall);
+        return await new SheetLearning(earlier, folder, prompts, choices, Check).Start(recipe => Start(recipe, folder));
 
         void Check(Recipe recipe)
         {
             cancellation.ThrowIfCancellationRequested();
             ClusterGraders.Check(recipe.Judge.Graders, _cluster);
-            foreach (var line in earlier.Describe(recipe))
+            foreach (var line in recipe.Batch is null ? [] : earlier.Describe(recipe))
                 Notes.Say(line);
         }
     }

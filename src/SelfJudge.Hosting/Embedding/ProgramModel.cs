@@ -52,7 +52,7 @@ internal sealed class ProgramModel(string model, SelfJudgeOptions options, TimeP
         var found = NamedModel.Resolve(model, options.Template, options.JudgeTemplate, options.Adapter, option: null).Uncut();
         found = found.AtStrength(options.Strength);
         found = options.Judge.AppliedTo(found.Thinking(options.Thinking), isNeeded: options.Samples > 1);
-        found = options.NamedSamples is null ? found.ByDoubt() : found;
+        found = options.NamedSamples is null ? found.ByDoubt(options.Recall) : found;
         if (options is { Gateway: null, Store: null })
         {
             _silo = SelfJudgeServer.Build(new ServerOptions { ModelHost = options.ModelHost, IsEmbedded = true, LogToConsole = false });

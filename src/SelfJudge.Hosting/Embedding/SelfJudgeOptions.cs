@@ -20,6 +20,9 @@ public sealed class SelfJudgeOptions
 
     internal int? NamedSamples { get; private set; }
 
+    /// <summary>Whether a task's row gets the text that a person has written or confirmed for its record.</summary>
+    public bool Recall { get; set; } = true;
+
     /// <summary>A PEFT adapter folder to load on top of the model.</summary>
     public string? Adapter { get; set; }
 

@@ -23,6 +23,9 @@ public sealed record ServedModel(string Name, string Model)
 
     internal int? NamedSamples { get; init; }
 
+    /// <summary>Whether a task's row gets the text that a person has written or confirmed for its record.</summary>
+    public bool Recall { get; init; } = true;
+
     /// <summary>The name or file of a dialogue template; null is the model's own.</summary>
     public string? Template { get; init; }
 

@@ -12,6 +12,7 @@ internal static class AnswerRows
     public static bool IsAnswered(JsonElement row) =>
         $"{ResultColumns.Last(row, ResultColumns.Error)}" != PreferenceFiles.EmptyPrompt
         && !(ResultColumns.IsResult(row) && ($"{row.Value("winner")}" == "-1" && row.Has("completions")
+            || Corrections.IsByPerson(row)
             || Corrections.HasHashes(row) && $"{ResultColumns.Last(row, ResultColumns.Hash)}" == ""
             || $"{ResultColumns.Last(row, ResultColumns.Error)}" != "" && OwnAnswer(row) == ""));
 

@@ -16,6 +16,19 @@ internal enum Authorship
 /// <summary>Tells a person's answers from a model's, in results that were edited, sorted and cut down.</summary>
 internal static class Corrections
 {
+    /// <summary>What the column check says of a person's text, and what a person writes there to confirm.</summary>
+    public const string ByPerson = "a person's text", Ok = "ok";
+
+    public static bool IsByPerson(JsonElement row) => $"{ResultColumns.Last(row, ResultColumns.Check)}" == ByPerson;
+
+    /// <summary>Whether somebody has written a verdict such as "yes" or "wrong", which changes nothing.</summary>
+    public static bool HasUnknownCheck(PromptRow row) => row is { Given: not null, Author: Authorship.Unchecked }
+        && $"{ResultColumns.Last(row.Columns, ResultColumns.Check)}".Trim() is [_, ..] check
+        && check is not ("empty" or "cut off" or "repeats itself") && check.Count(' ') < 2 && !check.Contains(':');
+
+    public static HashSet<string> HashesOf(IEnumerable<PromptRow> rows) =>
+        [.. rows.SelectMany(row => MarksOf(row.Columns)).Select(mark => mark.Hash)];
+
     public static bool HasHashes(JsonElement row) => ResultColumns.All(row, ResultColumns.Hash).Count > 0;
 
     /// <param name="isContinued">Whether the rows are for the run that may have answered them.</param>
@@ -30,7 +43,7 @@ internal static class Corrections
 
     public static IEnumerable<PromptRow> Attributed(List<PromptRow> rows)
     {
-        var all = rows.SelectMany(row => MarksOf(row.Columns)).Select(mark => mark.Hash).ToHashSet();
+        var all = HashesOf(rows);
         // Sorting only some of the columns moves an answer away from its hash.
         return rows.Select(row => row.Given is not { } answer ? row : row with
         {
@@ -46,6 +59,8 @@ internal static class Corrections
         var own = marks.FindAll(mark => mark.Hash == "" ? mark.HasDoubt : AnswerHash.Fits(mark.Hash, answer));
         if (own.Count == 0 && !isKnown)
             return marks.Exists(mark => mark.Hash != "") ? Authorship.Corrected : Authorship.Written;
+        if (own.Count > 0 && IsByPerson(row))
+            return Authorship.Written;
         // An earlier batch's "ok" was for an earlier answer.
         return own.Append(marks.LastOrDefault()).Any(mark => mark.IsOk) ? Authorship.Confirmed : Authorship.Unchecked;
     }

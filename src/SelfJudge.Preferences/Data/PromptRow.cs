@@ -1,7 +1,24 @@
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using SelfJudge.Preferences.Templates;
 
 namespace SelfJudge.Preferences.Data;
+
+/// <summary>What results say of an answer that their model has not written.</summary>
+internal enum CellOrigin
+{
+    /// <summary>Nothing: the cell is the user's own.</summary>
+    Input,
+
+    /// <summary>A person has corrected or confirmed it.</summary>
+    Person,
+
+    /// <summary>The cell gets a person's text, which the input did not have.</summary>
+    Recalled,
+
+    /// <summary>It may be an earlier model's, and nobody has checked it.</summary>
+    Unknown,
+}
 
 /// <summary>A prompt, and its row as the file has it.</summary>
 internal sealed record PromptRow(IReadOnlyList<Turn> Prompt, JsonElement Columns)
@@ -17,6 +34,9 @@ internal sealed record PromptRow(IReadOnlyList<Turn> Prompt, JsonElement Columns
     public string? Given { get; init; }
 
     public Authorship Author { get; init; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public CellOrigin Origin { get; init; }
 
     public string Place { get; init; } = "";
 

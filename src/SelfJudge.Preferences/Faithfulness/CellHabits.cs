@@ -13,6 +13,8 @@ internal sealed record CellHabits(RecordFormat Format, Lexicon Lexicon, Dictiona
 {
     public Spelling Spelling { get; init; } = new([]);
 
+    public CorrectedSentences Corrected { get; init; } = CorrectedSentences.None;
+
     /// <summary>Null unless the model has learned single sentences.</summary>
     public SentencePatterns? Sentences { get; init; }
 
@@ -31,9 +33,10 @@ internal sealed record CellHabits(RecordFormat Format, Lexicon Lexicon, Dictiona
 
     public List<Fault> FaultsOf(string record, string text) => FaultsOf(new RowText(Format.Read(record), text));
 
-    public List<Fault> FaultsOf(RowText written)
+    public List<Fault> FaultsOf(RowText written) => FaultsIn(Lexicon.Align(written));
+
+    public List<Fault> FaultsIn(AlignedText text)
     {
-        var text = Lexicon.Align(written);
         List<Fault> faults =
         [
             .. text.Mentions.SelectMany(mention => CoverageOf(mention).FaultsOf(mention)),
@@ -45,6 +48,7 @@ internal sealed record CellHabits(RecordFormat Format, Lexicon Lexicon, Dictiona
             .. Phrasing.SplicesOf(text),
             .. Collocations.FaultsOf(text),
             .. Spelling.FaultsOf(text),
+            .. Corrected.FaultsOf(text),
             .. Rhythm.FaultsOf(text),
         ];
         if (!QuotesRows && Quotes(text))

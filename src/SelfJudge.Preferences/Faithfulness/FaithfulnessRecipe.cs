@@ -34,6 +34,7 @@ public sealed record FaithfulnessRecipe
         FaultKind.Unsupported => Unsupported,
         FaultKind.Repeated => Repeated,
         FaultKind.Phrasing => Phrasing,
+        FaultKind.Replaced => 3 * Phrasing,
         _ => 100, // A copy, or half an answer, loses to any other.
     };
 }

@@ -96,6 +96,7 @@ internal sealed record FaithfulnessScore(FaithfulnessRecipe Weights, WritingHabi
         FaultKind.Unsupported => $"not in the row: {subjects}",
         FaultKind.Repeated => $"repeated: {subjects}",
         FaultKind.Phrasing => $"unusual wording: {subjects}",
+        FaultKind.Replaced => $"corrected in another row: {subjects}",
         FaultKind.Copied => "copies the row",
         _ => "cut off",
     };

@@ -20,6 +20,9 @@ public sealed record ContinuationRecipe
         + "worse. Drift rejects it in any case.")]
     public bool Yardstick { get; init; } = true;
 
+    [Setting("From revision 7 on, a task's row gets the text that a person has written or confirmed for its record.")]
+    public bool Recall { get; init; } = true;
+
     [Setting("The earlier run's sampling, if a batch has its own. The finished model and later runs go back to it.")]
     public SamplingOptions? Sampling { get; init; }
 

@@ -91,6 +91,10 @@ public sealed record Recipe
     /// <summary>Whether the run hands on the model that it began with if it has done harm.</summary>
     internal bool CanBeRejected => Continues is not null && Rules.RejectsHarmfulRuns;
 
+    /// <summary>Whether its final model answers the open rows of its data.</summary>
+    internal bool FillsSheet =>
+        Batch is null && Task is { } own && (own.Fill is not null || Continues is not null && Rules.KeepsPeoplesTexts);
+
     internal StageRecipe StageNamed(string name) => AllStages.First(stage => stage.Name == name);
 
     /// <summary>The number of prompts in a step, counted from 1. A batch's last step may be short.</summary>

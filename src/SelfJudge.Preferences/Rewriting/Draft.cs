@@ -21,7 +21,10 @@ internal sealed class Draft(CellHabits habits, IReadOnlyList<Cell> row, bool isL
     private readonly SentencePatterns _patterns = habits.Sentences!;
     private readonly List<Cell> _needed = [.. habits.Needed(row).OrderBy(habits.Sentences!.RankOf)];
     private readonly List<Passage> _tried = [];
-    private readonly List<Passage> _sentences = [];
+
+    // A reviewer's sentence has no fault, and so is cheaper than any other for its cells.
+    private readonly List<Passage> _sentences =
+        [.. habits.Corrected.Within(row).Select(corrected => new Passage(corrected.Cells, corrected.Text, []))];
 
     public static int Rounds => MostCells.Length;
 
@@ -31,8 +34,8 @@ internal sealed class Draft(CellHabits habits, IReadOnlyList<Cell> row, bool isL
     private IEnumerable<CellGroup> Written =>
         from passage in _sentences.Concat(_tried)
         let faults = passage.Faults.Count(fault => fault.IsSerious)
-        let sentences = habits.Lexicon.Align(new(passage.Cells, passage.Text)).Sentences.Count
-        let cost = CostOfWritten * sentences + passage.Oddness + CostOfFault * faults - CostOfNat * passage.LogProb
+        let cost = CostOfWritten * passage.SentenceCount + passage.Oddness + CostOfFault * faults
+            - CostOfNat * passage.LogProb
         select new CellGroup(passage.Cells, cost + BareCost(passage.Cells), passage);
 
     /// <summary>Takes a text for the row or for a group, and keeps its sound sentences.</summary>

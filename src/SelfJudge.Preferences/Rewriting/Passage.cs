@@ -11,6 +11,8 @@ internal sealed record Passage(IReadOnlyList<Cell> Cells, string Text, List<Faul
     /// <summary>Its log-probability when it was written, in nats.</summary>
     public double LogProb { get; init; }
 
+    public int SentenceCount { get; init; } = 1;
+
     public bool IsSound => !Faults.Exists(fault => fault.IsSerious);
 
     /// <summary>How unusual its wording is. A pair of words that the examples firmly avoid counts 1.</summary>
@@ -26,8 +28,11 @@ internal sealed record Passage(IReadOnlyList<Cell> Cells, string Text, List<Faul
     /// <summary>How many of its words at most one example has.</summary>
     public int RareWords => Faults.Count(fault => fault.Kind == FaultKind.Unsupported);
 
-    public static Passage Of(CellHabits habits, IReadOnlyList<Cell> cells, string text) =>
-        new(cells, text, habits.FaultsOf(new RowText(cells, text)));
+    public static Passage Of(CellHabits habits, IReadOnlyList<Cell> cells, string text)
+    {
+        var aligned = habits.Lexicon.Align(new(cells, text));
+        return new(cells, text, habits.FaultsIn(aligned)) { SentenceCount = aligned.Sentences.Count };
+    }
 
     /// <summary>Its sentences that can stand in another text, each with the cells that it states.</summary>
     /// <param name="subject">A sentence that names it must open a text, and no other may.</param>

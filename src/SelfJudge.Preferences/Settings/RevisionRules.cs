@@ -122,5 +122,8 @@ internal readonly record struct RevisionRules(int Number)
     /// <summary>Unless asked, the export of a task has no examples, rare words or local paths.</summary>
     public bool ExportsNoExamples => Number >= Revisions.Seventh;
 
+    /// <summary>A record gets a person's text back, and returned results get new answers for unchecked ones.</summary>
+    public bool KeepsPeoplesTexts => Number >= Revisions.Seventh;
+
     public bool IsEarlierThan(RevisionRules other) => Number < other.Number;
 }

@@ -26,6 +26,9 @@ internal sealed record Review(int Doubt, string? Check, string[] Columns)
     private const double DoubtfulCost = 7, DoubtfulNats = 0.25, DoubtfulNatsOfToken = 1;
     private const double OddsOfAlarm = 9;
 
+    /// <summary>The words of the answer that the check is about.</summary>
+    public string[] Suspects { get; init; } = [];
+
     public static Review Of(TaskCard card, TaskAnswer answer)
     {
         var faults = card.Judge.FaultsOf(answer.Input, answer.Text, isCutOff: false);
@@ -43,7 +46,10 @@ internal sealed record Review(int Doubt, string? Check, string[] Columns)
         if (card.Judge.Cells is not null && faults.FindAll(fault => fault.IsSerious) is [_, ..] serious)
             alarms.Add(FaithfulnessScore.Describe(serious)!);
         var check = alarms.Count > 0 ? string.Join("; ", alarms) : FaithfulnessScore.Describe(named);
-        return new(doubt, check ?? "the model is unsure", [.. columns.Select(fault => fault.Subject).Distinct()]);
+        return new(doubt, check ?? "the model is unsure", [.. columns.Select(fault => fault.Subject).Distinct()])
+        {
+            Suspects = [.. named.Select(WordsOf).OfType<string>().Concat(Ungrounded(card, answer)).Distinct()],
+        };
     }
 
     /// <summary>The doubt that another answer could remove. It leaves out what is wrong with the input.</summary>
@@ -65,6 +71,13 @@ internal sealed record Review(int Doubt, string? Check, string[] Columns)
         return card.Task.Answers == AnswerKind.Text ? ofToken / DoubtfulNatsOfToken : Math.Sqrt(nats / DoubtfulNats);
     }
 
+    // The counts of revision 6 quote nothing, and name either a column or a word.
+    private static string? WordsOf(Fault fault) =>
+        fault.Quote ?? (fault.Kind is FaultKind.Missing or FaultKind.Contradicted ? null : fault.Subject);
+
+    private static IEnumerable<string> Ungrounded(TaskCard card, TaskAnswer answer) => card.Judge.ChecksFacts ? []
+        : card.Grounding?.Unsupported(new(card.Task.Format.Read(answer.Input), answer.Text)) ?? [];
+
     private static IEnumerable<string> Alarms(TaskCard card, TaskAnswer answer)
     {
         if (card.Familiar?.IsUnlike(card.Task.Format.Read(answer.Input)) == true)
@@ -72,9 +85,8 @@ internal sealed record Review(int Doubt, string? Check, string[] Columns)
         if (card.Judge.Cells is { } cells)
             foreach (var cell in cells.Format.Read(answer.Input).Where(cell => !cells.Columns.ContainsKey(cell.Column)))
                 yield return cell.Column == "" ? "the input is no row" : $"no example shows how to say {cell.Column}";
-        if (!card.Judge.ChecksFacts && card.Grounding is { } grounding)
-            foreach (var phrase in grounding.Unsupported(new(card.Task.Format.Read(answer.Input), answer.Text)).Take(1))
-                yield return $"not in the row: “{phrase}”";
+        foreach (var phrase in Ungrounded(card, answer).Take(1))
+            yield return $"not in the row: “{phrase}”";
         if (answer.IsInputCut)
             yield return "the input was too long";
         if (answer.IsCutOff)

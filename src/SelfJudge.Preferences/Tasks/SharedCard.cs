@@ -27,6 +27,7 @@ internal sealed class SharedCard(CommonTerms common, IReadOnlyList<string> colum
         {
             IsShared = true,
             TournamentDoubt = card.TournamentDoubt,
+            MostCellsOfWhole = card.MostCellsOfWhole,
             Grounding = card.Grounding is null ? null : shared.Of(card.Grounding),
         };
     }

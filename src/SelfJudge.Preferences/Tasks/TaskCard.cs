@@ -27,6 +27,10 @@ internal sealed record TaskCard(TaskRecipe Task, SamplingOptions Sampling, Faith
     /// <summary>By default, a batch plays a tournament only if the first answer has at least this doubt.</summary>
     public int TournamentDoubt { get; init; } = Review.WorthChecking;
 
+    /// <summary>Self-play has shown that whole texts fail for rows with more cells.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? MostCellsOfWhole { get; init; }
+
     /// <summary>Some of the examples, from which a host drafts answers. They change only its speed.</summary>
     public IReadOnlyList<DraftExample> Examples { get; init; } = [];
 

@@ -84,6 +84,9 @@ public sealed record TaskRecipe
     /// <summary>It is no key: <see cref="Under"/> sets it for the readers of rows.</summary>
     internal bool IgnoresSheetStructure { get; private init; }
 
+    /// <summary>Likewise: whether returned results get new answers for their unchecked ones.</summary>
+    internal bool RefreshesResults { get; init; }
+
     /// <summary>Columns match whatever their case.</summary>
     internal static StringComparer Columns => StringComparer.OrdinalIgnoreCase;
 
@@ -92,7 +95,11 @@ public sealed record TaskRecipe
         columns.Contains(column) ? column : columns.FirstOrDefault(name => Columns.Equals(name, column));
 
     /// <summary>The task as a run of these rules reads its files.</summary>
-    internal TaskRecipe Under(RevisionRules rules) => this with { IgnoresSheetStructure = !rules.ReadsSheetStructure };
+    internal TaskRecipe Under(RevisionRules rules) => this with
+    {
+        IgnoresSheetStructure = !rules.ReadsSheetStructure,
+        RefreshesResults = rules.KeepsPeoplesTexts,
+    };
 
     /// <summary>A row as the model sees it. A single column needs no name.</summary>
     internal string RecordOf(RowCells row)

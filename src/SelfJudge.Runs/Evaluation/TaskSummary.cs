@@ -1,4 +1,5 @@
 using SelfJudge.Abstractions;
+using SelfJudge.Preferences.Data;
 using SelfJudge.Preferences.Data.Tasks;
 using SelfJudge.Preferences.Evaluation;
 using SelfJudge.Preferences.Faithfulness;
@@ -18,41 +19,26 @@ namespace SelfJudge.Runs.Evaluation;
 /// </summary>
 internal sealed class TaskSummary(Recipe recipe, ExampleData data, PairedScores scores)
 {
-    private const int DoubtfulShown = 50;
-
     private readonly string _own = recipe.Stages[^1].Name;
     private readonly string _rival = PairedScores.RivalOf(recipe);
 
     private string Scored => Amounts.Count(scores.Count, "held-out example");
 
-    /// <summary>Adds the run's answers to its sheet or batch.</summary>
-    public static TaskResult WithAnswers(TaskResult task, TaskCard card, RunFolder run, Recipe recipe)
-    {
-        var filled = TaskLogs.ReadRows(run.Filled).Select(row => row.Answer?.AnswerTo(row.Row.Prompt[^1].Content))
-            .OfType<TaskAnswer>().ToList();
-        var answers = recipe.Batch is null ? filled : TournamentLog.Read(run)
-            .Select(row => row.Samples[row.Bracket!.Champion].AnswerTo(row.Prompt[^1].Content));
-        List<DoubtfulRow> doubtful = [..
-            from answer in answers
-            let review = Review.Of(card, answer)
-            where review.Check is not null
-            orderby review.Doubt descending
-            select new DoubtfulRow(answer.Input, answer.Text, review.Doubt, review.Check!, review.Columns)];
-        var shown = doubtful.Take(DoubtfulShown).ToList();
-        return task with { Filled = filled.Count, ToCheck = doubtful.Count, Doubtful = shown };
-    }
-
     public TaskResult Result()
     {
         TaskScores[] models = scores.Count == 0 ? []
             : [Summary(_rival, scores.Before, row => row.Before!), Summary(_own, scores.After, row => row.After!)];
-        var conclusion = $"{(recipe.CanBeRejected ? "" : Verdict())} {Caution(models)}".Trim();
+        var conclusion = $"{(recipe.CanBeRejected ? "" : Verdict())} {Taught()}{Caution(models)}".Trim();
         return new(data.Learned.Count, scores.Rows.Count, scores.Measure, models, conclusion, Filled: 0)
         {
             Warning = scores.AreEnough || recipe.Continues is { Yardstick: false } ? null
                 : $"with {Scored}, the model was not really compared, so read its answers before you use it",
         };
     }
+
+    private string Taught() => data.Added is null ? ""
+        : (Corrections.Describe(data.Rows) is { } found ? $"Its sheet had {found}. " : "")
+        + (recipe.ChecksFaithfulness ? "The judge has learned the new examples too, so its counts have changed. " : "");
 
     private string Verdict()
     {

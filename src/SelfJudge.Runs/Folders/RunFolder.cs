@@ -57,6 +57,12 @@ public sealed record RunFolder(string Path)
     /// <summary>Those rows that are done, with the final model's answers to the blank ones.</summary>
     internal string Filled => In("filled.jsonl");
 
+    /// <summary>Has a copy of the corrected results that were submitted to it.</summary>
+    internal string Submitted => In("submitted");
+
+    /// <summary>Has its answers in the order of their doubt, and what reviewers have made of them.</summary>
+    internal string Reviews => In("reviews");
+
     /// <summary>A learning batch's prompts.</summary>
     internal string BatchPrompts => In("batch-prompts.jsonl");
 

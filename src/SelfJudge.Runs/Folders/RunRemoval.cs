@@ -62,6 +62,7 @@ public sealed class RunRemoval
     private string[] Results() => [_run.Stages, In("final"), In("adapter"), In("last-step.jsonl"), In("judged-pairs.jsonl"), _run.Metrics,
         _run.Interruptions, _run.Hosts, _run.StageResults, _run.Answers, _run.Brackets, _run.Data, _run.Report, _run.Result,
         _run.Origin, _run.History, _run.UsedPrompts, _run.Examples, _run.Sheet, _run.Filled, _run.Yardstick,
+        _run.Submitted, _run.Reviews,
         _run.BatchPrompts, _run.Tournaments, _run.Lineage, _run.ProbePairs, In("label-goals.jsonl"),
         In("label-fits.jsonl"), _run.Questions, _run.Labels, In(ProbeFile.Name), _run.DataReader, _run.Recipe, _run.Marker];
 

@@ -16,6 +16,9 @@ internal sealed class FaithfulnessJudge(IModelHost host, string model, Faithfuln
     public override async Task<IReadOnlyList<Grade>> Grade(Candidates candidates, Cohort? cohort,
         CancellationToken cancellation)
     {
+        if (score.Weights.Likelihood == 0 && candidates.Ids is null)
+            return [.. from text in candidates.Texts
+                       select score.GradeOf(score.FaultsOf(candidates.Prompt[^1].Content, text, isCutOff: false), 0)];
         var answers = candidates.Texts.Select((_, i) => Encode(candidates, i)).ToList();
         var distinct = answers.DistinctBy(KeyOf).ToList();
         var prompts = distinct.ConvertAll(ToPrompt);

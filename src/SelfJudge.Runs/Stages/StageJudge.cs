@@ -127,9 +127,16 @@ internal sealed class StageJudge(StageContext context, ChatJudges judges, PhaseM
         if (isProbed)
             ProbeFile.Write(folder, _learner!.Probe);
         if (Card is { } card)
-            TaskFile.Write(folder, card);
+            TaskFile.Write(folder, card with { MostCellsOfWhole = MostCellsOfWhole(card) });
         else if (!isProbed || Recipe.IsTaught(Stage))
             JudgeCard.Write(folder, Recipe.TemplatesOf(Stage));
+    }
+
+    private int? MostCellsOfWhole(TaskCard card)
+    {
+        var inherited = Recipe.Continues is not { Policy: var policy } ? null
+            : TaskFile.Find(context.Folder.OutputOf(Recipe, Recipe.StageNamed(policy)))?.MostCellsOfWhole;
+        return card.Judge.Rewrites ? WholeTextLimit.Of(context.Folder, card.Judge.Cells!) ?? inherited : null;
     }
 
     private IReadOnlyList<PreferenceExample> PairsOfProbe()

@@ -100,6 +100,28 @@ public sealed partial class UsersWorkbookTests : IDisposable
         Assert.Contains("was filled in", (await Assert.ThrowsAsync<UserError>(() => Answer(prompts, 4))).Message);
     }
 
+    [Fact]
+    public async Task Returned_results_keep_one_set_of_columns_and_a_persons_cell()
+    {
+        _sheet.Cell("C4").Value = "old";
+        _sheet.Cell("C8").Value = "old";
+        object[] old = [9, "stale", AnswerHash.Of("", "old"), "", "fedcba9876543210"];
+        object[][] rows = [["doubt", "check", "answer_hash", "error", "job"], old, old, [], [], old];
+        _sheet.Cell("E3").InsertData(rows);
+        _sheet.Tables.Single().Resize("B3:I8");
+        var prompts = Prompts();
+
+        await Answer(prompts, upTo: 1);
+        await Answer(prompts, upTo: 4);
+
+        using var result = new XLWorkbook(_folder.In("out.xlsx"));
+        var sheet = result.Worksheet("Stock");
+        Assert.Equal("I", sheet.LastColumnUsed()!.ColumnLetter());
+        Assert.Equal([Written, "70", "cut off", "mine", "", Corrections.ByPerson, Written, Job],
+            "C4 E4 F4 C5 E5 F5 C8 I8".Split(' ').Select(cell => sheet.Cell(cell).GetString()));
+        AssertValid();
+    }
+
     private void AssertValid()
     {
         using var document = SpreadsheetDocument.Open(_folder.In("out.xlsx"), isEditable: false);
@@ -113,7 +135,7 @@ public sealed partial class UsersWorkbookTests : IDisposable
         using (var document = SpreadsheetDocument.Open(_folder.In("in.xlsx"), isEditable: true))
             edit?.Invoke(document.WorkbookPart!, WorkbookFile.PartOf(document.WorkbookPart!, "Stock"));
         using var file = new PromptFile(_folder.In("in.xlsx"), "in.xlsx", null);
-        file.Taught = new() { Fill = "text", From = ["name", "share"] };
+        file.Taught = new() { Fill = "text", From = ["name", "share"], RefreshesResults = true };
         return [.. file.Read(SubmittedModel.Of([])).Select(prompt => BatchPrompt.FromJson(prompt.ToJson()))];
     }
 

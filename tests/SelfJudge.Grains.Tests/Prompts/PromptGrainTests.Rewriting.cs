@@ -68,6 +68,38 @@ public sealed partial class PromptGrainTests
             cluster.Streamed.Items[0].Triplets.Select(triplet => tokenizer.Decode(triplet.Chosen.Ids).Trim()));
     }
 
+    [Fact]
+    public async Task A_corrected_sentence_replaces_its_sibling_and_the_pair_is_learned()
+    {
+        const string Greedy = "Alba is a red box. It weighs 7 kg and is 30 cm high.";
+        const string Corrected = "It weighs 7 kg, and is 30 cm high.";
+        await using var cluster = await StartWriting(new() { [Box] = Greedy });
+        var request = RowRequest(new RowText([new("height", "30"), new("weight", "7")], Corrected));
+        var training = TestRequests.Training(pattern: TripletPattern.BestAgainstFirst);
+
+        await Prompt(cluster).Play(request with { Training = training }, default);
+
+        await cluster.Streamed.Until(batches => batches.Count > 0);
+        var triplet = Assert.Single(cluster.Streamed.Items[0].Triplets);
+        Assert.Equal(($"Alba is a red box. {Corrected}", Greedy), (triplet.Chosen.Text, triplet.Rejected.Text.Trim()));
+    }
+
+    [Theory, InlineData("one", false), InlineData("another", true)]
+    public async Task Long_rows_begin_with_sentences_which_a_model_writes_only_once(string model, bool isWrittenAgain)
+    {
+        await using var cluster =
+            await StartWriting(new(Forgetful) { ["name: Alba; colour: red"] = "Alba is a red box." });
+        var request = RowRequest() with { FrozenAs = "one", MostCellsOfWhole = 3 };
+        await Prompt(cluster).Play(request, default);
+        var sampled = cluster.Host.Sampled.Items.Count;
+
+        var outcome = await cluster.Grains.GetGrain<IPromptGrain>("other")
+            .Play(request with { FrozenAs = model, Seed = 99 }, default);
+
+        Assert.Equal(RightText, Assert.Single(outcome.Completions).Text);
+        Assert.Equal(isWrittenAgain ? 2 * sampled : sampled, cluster.Host.Sampled.Items.Count);
+    }
+
     // A detour ends where it leaves the greedy answer.
     private static async Task<GrainCluster> StartWriting(Dictionary<string, string> answers)
     {
@@ -80,7 +112,7 @@ public sealed partial class PromptGrainTests
         return cluster;
     }
 
-    private static PromptRequest RowRequest()
+    private static PromptRequest RowRequest(params RowText[] corrected)
     {
         var format = new RecordFormat(["name", "colour", "weight", "height"]);
         List<RowText> examples =
@@ -92,6 +124,7 @@ public sealed partial class PromptGrainTests
                     $"{name} is a {colour} box. It weighs {n} kg{joint} is {n + 50} cm high.")];
         var habits = CellHabits.Fit(format, examples);
         habits = habits with { Sentences = ExampleSentences.PatternsOf(habits, examples) };
+        habits = habits with { Corrected = CorrectedSentences.Of(corrected) };
         var judge = new FaithfulnessScore(FaithfulnessRecipe.Strict, null) { Cells = habits };
         return TestRequests.Prompt(samples: 2) with
         {

@@ -8,7 +8,7 @@ namespace SelfJudge.Hosting.Tests.Batches;
 
 /// <summary>What every source of results has to do.</summary>
 [Collection(nameof(Alone))]
-public sealed class ResultSourceTests(ResultSourceTests.Jobs jobs) : IClassFixture<ResultSourceTests.Jobs>
+public sealed partial class ResultSourceTests(ResultSourceTests.Jobs jobs) : IClassFixture<ResultSourceTests.Jobs>
 {
     // The first 80 plants have their labels.
     private const int Rows = 90, Given = 80;

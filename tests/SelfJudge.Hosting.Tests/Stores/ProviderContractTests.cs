@@ -6,6 +6,7 @@ using Orleans.GrainDirectory;
 using Orleans.Messaging;
 using SelfJudge.Grains.Training;
 using SelfJudge.Hosting.Clustering;
+using SelfJudge.Runs.Reviews;
 using StackExchange.Redis;
 
 namespace SelfJudge.Hosting.Tests.Stores;
@@ -28,6 +29,22 @@ public sealed class ProviderContractTests : IAsyncDisposable
         await GrainStates.AssertKept(StoreOfSilo.StorageOf(await _store.Silo()));
         // It begins with a first write, which would be refused if the clusters shared that state.
         await GrainStates.AssertKept(StoreOfSilo.StorageOf(await _store.Silo("theirs")));
+    }
+
+    [Theory(Explicit = true), InlineData("redis"), InlineData("postgres"), InlineData("sqlite")]
+    public async Task A_review_keeps_the_first_of_two_edits_until_its_batch_is_removed(string kind)
+    {
+        await _store.Start(kind);
+        var stored = new BatchReviewStore("batch", new RecordStore(await _store.Silo()));
+        var book = new ReviewBook(stored);
+        await book.Write(AsyncEnumerable.Repeat(new ReviewRow("row", "", [], "", null, []), 1), false);
+
+        var told = await Task.WhenAll(book.Save(0, new("row", 1, "a", "")), book.Save(0, new("row", 1, "b", "")));
+
+        Assert.Equal(Assert.Single(told.Distinct()).Text, (await new ReviewBook(stored).Decisions())["row"]);
+        await stored.Remove();
+        Assert.Null(await book.FindContents());
+        Assert.Null(await stored.Read("edits-0", 0));
     }
 
     [Theory(Explicit = true), InlineData("redis", Ours), InlineData("redis", OfOrleans), InlineData("postgres", Ours)]

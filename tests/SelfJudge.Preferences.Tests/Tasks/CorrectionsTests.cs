@@ -25,6 +25,8 @@ public sealed class CorrectionsTests : IDisposable
     [InlineData("2026-03-04", "3/4/2026", "", "Unchecked")]
     [InlineData("One.", "One.", "not ok", "Unchecked")]
     [InlineData("One.", "One.", " Ok ", "Confirmed")]
+    [InlineData("One.", "One.", Corrections.ByPerson, "Written")]
+    [InlineData("One.", "Two.", Corrections.ByPerson, "Corrected")]
     [InlineData("One.", "one.", "", "Corrected")]
     [InlineData("One.", "Two.", "ok", "Corrected")]
     public void Only_a_persons_change_or_ok_makes_an_example(string written, string saved, string check, string author)
@@ -73,6 +75,22 @@ public sealed class CorrectionsTests : IDisposable
 
         static TaskExample HeldOut(string input) => new([new(Role.User, input)], "Old", "", null, IsHeldOut: true);
     }
+
+    [Fact]
+    public void A_returned_sheet_loses_only_the_answers_that_are_surely_the_models()
+    {
+        var hash = AnswerHash.Of("", "Old");
+        var data = Read([new([new(Role.User, "known")], "Earlier", "", null)], Header, $"x,Old,1,,{hash}",
+            $"y,Mine,1,,{hash}", $"z,Old,1,ok,{hash}", "w,Whose,1,,", $"known,Old,1,,{hash}", "Known,,,,", "y,,,,");
+
+        Assert.Equal([" Input", "Mine Person", "Old Person", "Whose Unknown", "Earlier Recalled", " Input",
+            "Mine Recalled"], data.Sheet.Select(row => $"{row.Given} {row.Origin}"));
+        Assert.All(data.Sheet, row => Assert.Equal(["a", "text"], row.Columns.Columns()));
+    }
+
+    [Theory, InlineData("yes", 1), InlineData("not ok", 1), InlineData("missing: a", 0), InlineData("cut off", 0)]
+    public void A_verdict_other_than_ok_is_pointed_out(string check, int notes) =>
+        Assert.Equal(notes, Read([], Header, $"x,X,60,{check},{AnswerHash.Of("x", "X")}").Report.Notes.Count);
 
     private ExampleData Read(List<TaskExample> inherited, params string[] lines)
     {

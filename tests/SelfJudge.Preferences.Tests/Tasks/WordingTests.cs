@@ -21,6 +21,56 @@ public sealed class WordingTests
         Assert.Equal((true, isGood), (passage.IsSound, passage.IsGood));
     }
 
+    [Theory]
+    [InlineData("Zed", "zed has a pine frame.")]
+    [InlineData("Zed", "Zeds has a pine frame.")]
+    [InlineData("Zed (Two)", "Zed (Two has a pine frame.")]
+    [InlineData("Zed", "Zed has a pine.")]
+    public void A_garbled_value_or_a_lost_noun_is_not_learned(string name, string text)
+    {
+        var row = Format.Read($"name: {name}; wood: pine");
+        Assert.True(Passage.Of(Habits, row, $"{name} has a pine frame.").IsGood);
+        Assert.False(Passage.Of(Habits, row, text).IsWorthLearning);
+    }
+
+    [Fact]
+    public void One_careless_example_does_not_excuse_a_bare_value()
+    {
+        var habits = Fit(24, n => (n % 2 == 0 ? "wood: light" : "wood: dark",
+            $"{(n == 0 ? "is" : "has wood that is")} {(n % 2 == 0 ? "light" : "dark")}"));
+
+        Assert.Contains(habits.FaultsOf("name: Zed; wood: dark", "Zed is dark."), fault => fault.IsSerious);
+    }
+
+    [Fact]
+    public void A_no_that_few_examples_state_in_several_ways_is_still_needed()
+    {
+        var habits = Fit(20, n => n switch
+        {
+            0 => ("padded: no", "is not padded"),
+            1 or 2 => ("padded: no", "is hard"),
+            3 or 4 => ("padded: yes", "is padded"),
+            _ => ("wood: pine", "is pine"),
+        });
+
+        Assert.Contains(habits.FaultsOf("name: Zed; wood: pine; padded: no", "Zed is pine."), fault => fault.IsSerious);
+        Assert.DoesNotContain(habits.FaultsOf("name: Zed; padded: no", "Zed is hard."), fault => fault.IsSerious);
+    }
+
+    [Fact]
+    public void The_words_of_one_column_do_not_state_another_that_goes_with_it()
+    {
+        var habits = CellHabits.Fit(Format, [.. Enumerable.Range(0, 24).Where(n => n / 2 % 4 != 3).Select(Example)]);
+
+        Assert.Contains(habits.FaultsOf("padded: no; stackable: no", "It is not padded."),
+            fault => fault is { Kind: FaultKind.Missing, Subject: "stackable" });
+    }
+
+    private static CellHabits Fit(int count, Func<int, (string Cells, string Said)> example) => CellHabits.Fit(Format,
+        [.. from n in Enumerable.Range(0, count)
+            let name = $"Bo{(char)('a' + n)}"
+            select new RowText(Format.Read($"name: {name}; {example(n).Cells}"), $"{name} {example(n).Said}.")]);
+
     private static RowText Example(int n)
     {
         var name = $"Bo{(char)('a' + n)}";

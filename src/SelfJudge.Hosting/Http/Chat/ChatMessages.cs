@@ -111,6 +111,10 @@ internal sealed record ChatChoice(int Index, ChatLogprobs? Logprobs, string? Fin
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public AnswerMessage? Delta { get; init; }
 
+    /// <summary>True if a person has written or confirmed this answer for this record.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool ByPerson { get; init; }
+
     /// <summary>The tournament, if the request asked for its bracket.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public TournamentResult? SelfJudge { get; init; }

@@ -89,6 +89,7 @@ internal static class ChatRoutes
             return new ChatChoice(piece.Sample, logprobs, FinishOf(piece, parts))
             {
                 Message = isStream ? null : AnswerMessage.Of(Assistant, parts),
+                ByPerson = contests.ElementAtOrDefault(piece.Sample) is { IsByPerson: true },
                 Delta = isStream ? AnswerMessage.Of(null, parts) : null,
                 SelfJudge = request.SelfJudge?.Bracket == true && contests[piece.Sample] is var contest
                     ? TournamentResult.Of([.. contest.Samples.Select(sample => sample.Text)], contest.Bracket) : null,

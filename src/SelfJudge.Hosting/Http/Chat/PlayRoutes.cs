@@ -1,5 +1,6 @@
 using SelfJudge.Abstractions;
 using SelfJudge.Preferences.Evaluation;
+using SelfJudge.Preferences.Tasks;
 using SelfJudge.Preferences.Templates;
 using SelfJudge.Preferences.Tournaments;
 using SelfJudge.Runs.Reporting;
@@ -18,7 +19,14 @@ internal sealed record PlayEvent(int? Sample = null, string? Text = null, string
 /// <summary>The events from which <c>/play</c> shows samples and their tournament as they come.</summary>
 internal static class PlayRoutes
 {
-    public static void Map(ApiRoutes routes) => routes.Post<PlayRequest, PlayEvent>("/play", "chat", "", async (call, request) =>
+    public static void Map(ApiRoutes routes)
+    {
+        routes.Post<PlayRequest, PlayEvent>("/play", "chat", "", Play);
+        routes.Get("/play/row", "", request =>
+            TypicalRow.Of(routes.Models.ForBatch($"{request.Query["model"]}").Model.Card));
+    }
+
+    private static async Task Play(ApiCall call, PlayRequest request)
     {
         var model = call.Find(request.Model).Client;
         var asked = request.Asking(model, new ReplyPrompt([new Turn(Role.User, request.Prompt)]), request.Choices(1),
@@ -40,7 +48,7 @@ internal static class PlayRoutes
             shown = bracket.Round;
             await call.Send(new PlayEvent(Round: bracket.Round + 1, Winner: bracket.IsDecided ? bracket.Champion : null,
                 Drawing: samples.Count == 1 ? "" : BracketDrawing.Draw(
-                    new BracketResult(request.Model, request.Prompt, [.. samples.Select(s => $"{s.Sample + 1}: {s.Text}")], bracket))));
+                    new BracketResult(request.Model, request.Prompt, [.. samples.Select(s => $"{s.Sample}: {s.Text}")], bracket))));
         }
-    });
+    }
 }

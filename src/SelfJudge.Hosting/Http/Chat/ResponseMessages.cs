@@ -86,7 +86,12 @@ internal sealed record TextOptions(OutputFormat? Format = null);
 /// <param name="Status">in_progress, completed, or incomplete if it reached its limit of tokens.</param>
 internal sealed record ModelResponse(string Id, string Object, long CreatedAt, string Model, string Status,
     IReadOnlyList<OutputItem> Output, IncompleteDetails? IncompleteDetails, ResponseUsage? Usage, JsonElement Tools, JsonElement ToolChoice,
-    bool ParallelToolCalls);
+    bool ParallelToolCalls)
+{
+    /// <summary>True if a person has written or confirmed this answer for this record.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool ByPerson { get; init; }
+}
 
 /// <summary>What the model thinks, says or calls.</summary>
 /// <param name="Type">reasoning, message or function_call.</param>

@@ -18,6 +18,7 @@ internal sealed class ResponseRoutes(ApiCall call, ResponseRequest request)
     private readonly StringBuilder _text = new();
     private string? _open; // the kind of text that is being written
     private int _events;
+    private bool _isByPerson;
 
     public static void Map(ApiRoutes routes) => routes.Post<ResponseRequest, ModelResponse>("/v1/responses", "chat",
         "Answer a dialogue in the Responses protocol, without stored state.",
@@ -39,6 +40,7 @@ internal sealed class ResponseRoutes(ApiCall call, ResponseRequest request)
         var asked = setup.Prepare(formatted.Asking(model, setup.Prompt, named ?? usual, maxTokens));
         var best = named is null && model.Rewrites(asked) ? await model.Rewritten(asked, call.Cancellation)
             : asked.Seeds.Count > 1 ? await model.Best(asked, call.Cancellation) : null;
+        _isByPerson = best is { IsByPerson: true };
         var parser = setup.NewParser();
         ReplyPiece? last = null;
         await foreach (var piece in best is null ? model.Stream(asked, call.Cancellation) : new[] { best.Champion }.ToAsyncEnumerable())
@@ -156,7 +158,10 @@ internal sealed class ResponseRoutes(ApiCall call, ResponseRequest request)
     private ModelResponse Response(string status, ResponseUsage? usage) =>
         new($"resp_{call.Id}", "response", call.Created, request.Model, status, _output, null, usage,
             request.Tools ?? JsonElement.Parse("[]"), request.ToolChoice ?? JsonElement.Parse("\"auto\""),
-            request.ParallelToolCalls != false);
+            request.ParallelToolCalls != false)
+        {
+            ByPerson = _isByPerson,
+        };
 
     private string ItemId(string kind) => $"{kind}_{call.Id}{_output.Count}";
 }

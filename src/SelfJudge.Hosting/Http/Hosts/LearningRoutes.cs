@@ -9,6 +9,7 @@ using SelfJudge.Preferences.Data;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Runs.Continuing;
 using SelfJudge.Runs.Folders;
+using SelfJudge.Runs.Reviews;
 
 namespace SelfJudge.Hosting;
 
@@ -31,28 +32,13 @@ internal static class LearningRoutes
 
     private static async Task<IResult> Submit(Form form, HttpContext http, RunCatalog catalog, ServerOptions options)
     {
-        if (catalog is not { TakesRuns: true, Grains: { } grains })
-            throw new UserError("this server starts no runs: use the page of 'cluster up', or 'submit --learn'");
-        if (FolderName.FindProblem(form.Learn) is { } problem)
-            throw new UserError($"the new run's name: {problem}");
         NewBatchRoute.CheckSizes(form.Samples, form.Tokens);
-        var earlier = new Continuation((await catalog.Find(form.Model)).Folder);
-        // A request never names a path: the new run lies beside the one that it continues.
-        var folder = new RunFolder(Path.GetFullPath(Path.Combine(earlier.Run.Path, "..", form.Learn)));
+        var next = new NextRun(http, catalog, options, form.Learn, (await catalog.Find(form.Model)).Folder);
         using var prompts = await NewBatchRoute.Receive(http, form.Name, form.Column);
         var choices = new LearningChoices(form.Samples, form.Kl, new() { MaxNewTokens = form.Tokens });
-        await LearningBatch.Start(earlier, folder, prompts, choices, Check,
-            recipe => RunsEndpoint.Begin(recipe, folder, http, grains));
-        if (catalog.IsLocalCluster)
-            KnownRuns.Note(folder);
-        return Results.Accepted($"/runs/{Uri.EscapeDataString(folder.Id)}", new { run = folder.Id });
-
-        void Check(Recipe recipe)
-        {
-            options.Roots?.Check(new RunRequest(RecipeFile.Render(recipe), folder.Path));
-            if (Path.Exists(folder.Path))
-                throw new UserError($"'{form.Learn}' is there already: give the new run another name");
-        }
+        var started = await next.Learning(prompts, choices).Start(next.Begin);
+        await prompts.KeepWorkbook(new(new FolderReviewStore(next.Folder)));
+        return started;
     }
 
     private static async Task Answers(string run, string? form, HttpResponse response, RunCatalog catalog)

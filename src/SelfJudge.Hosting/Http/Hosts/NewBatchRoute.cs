@@ -54,7 +54,8 @@ internal static class NewBatchRoute
             ?? throw new ForbiddenException($"the operator has not allowed the model '{model}': --serve NAME=MODEL allows one");
         CheckSizes(samples, tokens);
         var rewrites = samples is null && allowed.ByDoubt().Rewrites();
-        allowed = rewrites ? allowed.ByDoubt() : allowed with { TournamentDoubt = null };
+        allowed = rewrites ? allowed.ByDoubt()
+            : allowed with { TournamentDoubt = null, Recalls = samples is null && allowed.ByDoubt().Recalls };
         samples ??= rewrites ? allowed.Card!.Samples : UsualSamples;
         allowed = new JudgeChoice().AppliedTo(allowed, isNeeded: samples > 1) with
         {

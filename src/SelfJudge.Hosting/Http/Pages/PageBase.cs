@@ -93,6 +93,9 @@ public sealed partial class AnswersCompared;
 /// <summary>A batch: its progress, grains and answers.</summary>
 public sealed partial class BatchPage;
 
+/// <summary>A task's answers by their doubt, to be accepted or corrected.</summary>
+public sealed partial class ReviewPage;
+
 /// <summary>The form for a new batch.</summary>
 public sealed partial class NewBatchPage;
 

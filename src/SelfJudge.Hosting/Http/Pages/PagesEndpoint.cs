@@ -29,6 +29,9 @@ internal static class PagesEndpoint
         pages.MapGet("/runs/{run}/samples", renderer.Answer<SamplesPage>);
         pages.MapGet("/runs/{run}/judge", renderer.Answer<JudgePage>);
         pages.MapGet("/runs/{run}/label", renderer.Answer<LabelPage>);
+        foreach (var address in ReviewRoutes.Addresses)
+            pages.MapGet(address, renderer.Answer<ReviewPage>);
+        app.MapReviews(options);
         app.MapLabels(options);
         pages.MapAssets();
         app.MapCluster(options);
@@ -39,6 +42,7 @@ internal static class PagesEndpoint
     public static void MapAssets(this IEndpointRouteBuilder pages)
     {
         pages.MapGet("/play.js", () => Results.Text(Resource("play.js"), "text/javascript"));
+        pages.MapGet("/review.js", () => Results.Text(Resource("review.js"), "text/javascript"));
         pages.MapGet("/label.js", () => Results.Text(Resource("label.js"), "text/javascript"));
         pages.MapGet("/charts.js", () => Results.Text(Resource("charts.js"), "text/javascript"));
         pages.MapGet("/pages.css", () => Results.Text(ReportStyle.Css + Resource("pages.css"), "text/css"));

@@ -1,6 +1,7 @@
 // Asks a served model, and shows its samples and their tournament as they come.
 const [ask, prompt, model, samples, locked, key, state, answer, bracket, drawn, notice] =
   "ask prompt model samples locked key state answer bracket drawn notice".split(" ").map(id => document.getElementById(id));
+const cells = document.getElementById("cells");
 let asking;
 
 async function call(path, options = {}) {
@@ -14,6 +15,23 @@ async function call(path, options = {}) {
 async function listModels() {
   const { data } = await (await call("/v1/models")).json();
   model.replaceChildren(...data.map(({ id }) => new Option(id)));
+  await showColumns();
+}
+
+// A model that fills a sheet gets a field for each of its columns.
+async function showColumns() {
+  const row = await (await call(`/play/row?model=${encodeURIComponent(model.value)}`)).json();
+  cells.replaceChildren(...row.map(({ column, value }) => {
+    const label = document.createElement("label");
+    label.append(column, Object.assign(document.createElement("input"), { value }));
+    return label;
+  }));
+  prompt.hidden = prompt.disabled = prompt.labels[0].hidden = row.length > 0;
+}
+
+function message() {
+  const row = [...cells.children].map(label => [label.textContent, label.control.value]);
+  return row.length > 0 ? JSON.stringify(Object.fromEntries(row)) : prompt.value;
 }
 
 async function* events(response) {
@@ -36,12 +54,12 @@ function addCard(number) {
 async function play() {
   asking?.abort();
   asking = new AbortController();
-  const body = JSON.stringify({ model: model.value, prompt: prompt.value, n: samples.valueAsNumber });
+  const body = JSON.stringify({ model: model.value, prompt: message(), n: samples.valueAsNumber });
   answer.hidden = true;
   bracket.replaceChildren();
   drawn.replaceChildren();
   state.textContent = "Sampling";
-  const texts = Array.from({ length: samples.valueAsNumber }, (_, i) => addCard(i + 1));
+  const texts = Array.from({ length: samples.valueAsNumber }, (_, i) => addCard(i));
   for await (const event of events(await call("/play", { method: "POST", body, signal: asking.signal }))) {
     if (event.error) throw new Error(event.error.message);
     if (event.drawing === null) {
@@ -49,7 +67,7 @@ async function play() {
       continue;
     }
     bracket.innerHTML = event.drawing; // the server has escaped every text in it
-    state.textContent = event.winner === null ? `Round ${event.round} is being judged` : `The answer is sample ${event.winner + 1}`;
+    state.textContent = event.winner === null ? `Round ${event.round} is being judged` : `The answer is sample ${event.winner}`;
     answer.hidden = event.winner === null;
     answer.textContent = texts[event.winner]?.textContent;
   }
@@ -61,5 +79,6 @@ function attempt(work) {
 }
 
 ask.addEventListener("submit", event => (event.preventDefault(), attempt(play)));
+model.addEventListener("change", () => attempt(showColumns));
 key.addEventListener("change", () => attempt(listModels));
 attempt(listModels);

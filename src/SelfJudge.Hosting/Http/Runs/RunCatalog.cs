@@ -48,7 +48,14 @@ internal sealed class RunCatalog(Func<IEnumerable<RunFolder>> folders)
             return RunEntry.Read(new RunFolder(known.Folder), known);
         if (folders().FirstOrDefault(folder => folder.Id == id) is { } found)
             return RunEntry.Read(found, null);
-        return (await List()).FindAll(run => run.Folder.Name == id) switch
+        var listed = await List();
+        // The page of a run links to the earlier ones of its line, wherever they are.
+        var earlier = from run in listed
+                      from one in run.Line?.Earlier ?? []
+                      select new RunFolder(RunOrigin.Locate(run.Folder, one.Folder));
+        if (earlier.FirstOrDefault(folder => folder.Id == id && File.Exists(folder.Recipe)) is { } linked)
+            return RunEntry.Read(linked, null);
+        return listed.FindAll(run => run.Folder.Name == id) switch
         {
             [] => throw new NotFoundException($"there is no run {id}"),
             [var only] => only,

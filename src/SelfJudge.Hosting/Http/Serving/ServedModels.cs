@@ -83,7 +83,8 @@ internal sealed class ServedModels : IDisposable
     {
         var usual = Options.Models.FirstOrDefault(served => served.Name == name) ?? new(name, path);
         var other = new ServedModel(name, path) { NamedSamples = usual.NamedSamples, Graders = usual.Graders };
-        return IsName(name) ? Resolve(usual.Model == path ? usual : other) : throw BadName(name);
+        return IsName(name) ? Resolve(usual.Model == path ? usual : other with { Recall = usual.Recall })
+            : throw BadName(name);
     }
 
     /// <summary>Gives later requests another model, or none. Those under way keep theirs.</summary>
@@ -171,7 +172,7 @@ internal sealed class ServedModels : IDisposable
         var model = NamedModel.Resolve(served.Model, served.Template, served.JudgeTemplate, served.Adapter, null).Uncut()
             .Thinking(served.Thinking).AtStrength(served.Strength).GradedBy(served.Graders);
         model = served.Judge.AppliedTo(model, isNeeded: served.Samples > 1);
-        model = served.NamedSamples is null ? model.ByDoubt() : model;
+        model = served.NamedSamples is null ? model.ByDoubt(served.Recall) : model;
         var run = RunNames.TryFind(served.Model);
         var source = (run?.Path ?? served.Model) is var path && Path.Exists(path) ? RunId.RealPath(path) : path;
         var line = run is null ? null : Lineage.Find(run);

@@ -50,6 +50,10 @@ internal sealed record TableShape
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsReviewed { get; init; }
 
+    /// <summary>Whether the file has the columns of earlier results, which the new ones replace.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsRefreshed { get; init; }
+
     /// <summary>Whether each answer gets a grader's score.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsScored { get; init; }

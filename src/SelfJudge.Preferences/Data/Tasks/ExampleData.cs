@@ -14,7 +14,7 @@ internal sealed class ExampleData : TrainingData
 
     // A run that learns corrections repeats this many earlier examples, or as many as there are new ones.
     private const int RepeatedInSelfPlay = 32, RepeatedInSft = 400;
-    private const int FewestPrompts = 32;
+    private const int FewestPrompts = 32, TimesOfCorrection = 3, FewestStressed = 12;
 
     private readonly Recipe _recipe;
     private readonly Func<long, IReadOnlyList<Turn>> _prompt;
@@ -39,6 +39,9 @@ internal sealed class ExampleData : TrainingData
         Report = rows.Report;
         Rows = rows.OfExamples.ConvertAll(row => row with { Prompt = task.WithSystem(row.Prompt) });
         Corrections.CheckHashes(Rows, isContinued: inherited is not null);
+        if (Rows.FindAll(Corrections.HasUnknownCheck) is [var remarked, ..] remarks)
+            Report.Note($"its check is not ok ({remarks.Count} in all), so the answer counts as unchecked: write ok, "
+                + "or correct the answer", remarked.Place);
         var isExample = Rows.Where(IsUsable)
             .ToLookup(row => row is { Given: not null, Author: not Authorship.Unchecked });
         var given = WorthLearning([.. isExample[true].Select(TaskExample.Of)], inherited ?? []);
@@ -53,9 +56,13 @@ internal sealed class ExampleData : TrainingData
                 + "held-out one", first.Place);
         var prompts = isExample[false].Concat(rows.OfPrompts.Where(IsUsable))
             .Select(row => task.WithSystem(row.Prompt)).ExceptBy(HeldOutPrompts.Select(KeyOf), KeyOf).ToList();
+        // There a reviewer's sentences meet those that they replace.
+        var corrected = recipe.Rules.KeepsPeoplesTexts ? Added?.FindAll(ExampleSets.IsCorrection) ?? [] : [];
+        prompts.AddRange(corrected.Select(example => example.WithRow()));
         // Learning only the corrections would undo what self-play has gained.
         if (inherited is not null)
-            prompts.AddRange(Learned.TakeLast(FewestPrompts - prompts.Count).Select(example => example.WithRow()));
+            prompts.AddRange(Learned.Except(corrected).TakeLast(FewestPrompts - prompts.Count)
+                .Select(example => example.WithRow()));
         var order = new EpochOrder(prompts.Count, Seeds.Derive(recipe.Seed, "prompts"), reshuffles: true);
         // Plans ask for typical prompts even where there are none to play.
         _prompt = n => prompts.Count > 0 ? prompts[order[n]] : Examples[(int)(n % Examples.Count)].Prompt;
@@ -66,6 +73,13 @@ internal sealed class ExampleData : TrainingData
 
     /// <summary>All rows of the files of examples.</summary>
     public List<PromptRow> Rows { get; } = [];
+
+    /// <summary>The same as the run fills them.</summary>
+    public List<PromptRow> Sheet => field ??=
+        _recipe.Rules.KeepsPeoplesTexts ? [.. ReturnedResults.Refreshed(Rows).Select(Recalled.Recall)] : Rows;
+
+    public PeoplesTexts Recalled => field ??=
+        _recipe.Rules.KeepsPeoplesTexts && _recipe.Continues?.Recall != false ? new(Examples) : PeoplesTexts.None;
 
     public List<TaskExample> Examples { get; }
 
@@ -147,7 +161,16 @@ internal sealed class ExampleData : TrainingData
     {
         var some = Added is null ? Learned : [.. Added, .. Repeated(Added.Count)];
         var own = TaskJudge.Trimmed(_recipe.Task!, ExampleSets.Distinct(Learned), some);
-        return Added is null ? TaskJudge.WithVariations(Card.Judge, own, this, _recipe.Seed) : own;
+        own = Added is null ? TaskJudge.WithVariations(Card.Judge, own, this, _recipe.Seed) : own;
+        return _recipe.Rules.KeepsPeoplesTexts && _recipe.Continues is not null ? [.. own, .. Stressed(own)] : own;
+    }
+
+    // New corrections are learned several times. A later batch gives up to half of its replay to all corrections.
+    private IEnumerable<TaskExample> Stressed(List<TaskExample> others)
+    {
+        var corrected = (Added ?? Learned).FindAll(ExampleSets.IsCorrection);
+        var times = Added is null ? others.Count / Math.Max(corrected.Count, FewestStressed) : TimesOfCorrection - 1;
+        return Enumerable.Repeat(corrected, times).SelectMany(all => all);
     }
 
     private IEnumerable<TaskExample> Repeated(int added)

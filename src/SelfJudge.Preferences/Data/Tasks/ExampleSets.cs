@@ -47,6 +47,8 @@ internal static class ExampleSets
         return ([.. inherited.Where(example => !replaced.Contains(example.Key)), .. added], added);
     }
 
+    public static bool IsCorrection(TaskExample example) => example.Author == Authorship.Corrected;
+
     public static List<TaskExample> Distinct(List<TaskExample> examples) => [.. examples.DistinctBy(ContentOf)];
 
     /// <summary>The different examples that the others lack.</summary>
@@ -73,8 +75,6 @@ internal static class ExampleSets
         var answers = others.SelectMany(other => (other.Replaces ?? []).Append(other.Answer));
         return example with { Replaces = [.. answers.Except([example.Answer])] };
     }
-
-    private static bool IsCorrection(TaskExample example) => example.Author == Authorship.Corrected;
 
     private static (string Key, string Answer) ContentOf(TaskExample example) => (example.Key, example.Answer);
 }

@@ -22,7 +22,10 @@ internal static class TaskJudge
         if (!recipe.Task!.Rewrite || judge.Cells is not { } cells)
             return judge;
         var patterns = ExampleSentences.PatternsOf(cells, RowsOf(cells.Format, learned));
-        return judge with { Cells = cells with { Sentences = patterns } };
+        var reviewed = RowsOf(cells.Format, learned.FindAll(ExampleSets.IsCorrection));
+        var corrected = from sentence in patterns is null ? [] : ExampleSentences.Of(cells, reviewed, patterns.Subject)
+                        select new RowText(sentence.Cells, sentence.Text);
+        return judge with { Cells = cells with { Sentences = patterns, Corrected = CorrectedSentences.Of(corrected) } };
     }
 
     /// <summary>The examples, and for a model that rewrites also their variations and single sentences.</summary>

@@ -17,7 +17,7 @@ internal sealed record TaskRows(List<PromptRow> OfExamples, List<PromptRow> OfPr
     {
         if (columns is not null)
             return columns is { Rejected: null, NamesOnlyPrompts: false };
-        if (FirstRows(path, [ResultColumns.Hash]).Exists(Corrections.HasHashes))
+        if (HoldsResults(path))
             return true;
         var hasAnswers = false;
         try
@@ -32,6 +32,8 @@ internal sealed record TaskRows(List<PromptRow> OfExamples, List<PromptRow> OfPr
         }
         return hasAnswers || UsualColumns(path) is not null;
     }
+
+    public static bool HoldsResults(string path) => FirstRows(path, [ResultColumns.Hash]).Exists(Corrections.HasHashes);
 
     /// <summary>The columns of a spreadsheet in which no layout is found; none for any other file.</summary>
     public static List<string> ColumnsOfUnknownTable(string path)

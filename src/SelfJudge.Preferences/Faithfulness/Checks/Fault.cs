@@ -1,6 +1,6 @@
 namespace SelfJudge.Preferences.Faithfulness;
 
-internal enum FaultKind { Missing, Contradicted, Unsupported, Repeated, Phrasing, Copied, CutOff }
+internal enum FaultKind { Missing, Contradicted, Unsupported, Repeated, Phrasing, Copied, CutOff, Replaced }
 
 /// <summary>Something that speaks against a text.</summary>
 /// <param name="Subject">A column, or words of the text. It is empty if the quote says all.</param>
@@ -14,7 +14,7 @@ internal sealed record Fault(FaultKind Kind, string Subject, double Certainty)
     public bool IsLikely => Certainty >= Likely;
 
     /// <summary>Whether it likely makes the text wrong, and not only clumsy.</summary>
-    public bool IsSerious => IsLikely && Kind != FaultKind.Phrasing;
+    public bool IsSerious => IsLikely && Kind is not (FaultKind.Phrasing or FaultKind.Replaced);
 
     /// <summary>The suspect characters of the text; null if it has none, or they are unknown.</summary>
     public Range? Place { get; init; }

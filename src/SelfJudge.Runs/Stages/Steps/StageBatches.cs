@@ -79,9 +79,15 @@ internal sealed class StageBatches(Recipe recipe, StageRecipe stage, TrainingDat
     }
 
     /// <summary>A step's objective together with the examples that it learns again.</summary>
-    public Objective? WithReplay(Objective? objective, int step) => objective is null || stage.Replay == 0 ? objective
-        : new JointObjective(objective,
-            new SupervisedObjective(Answers(step, stage.Replay), new(Response: (double)stage.Replay / stage.Prompts)));
+    public Objective? WithReplay(Objective? objective, int step)
+    {
+        // A correction must be learned even if the step's own answers were all good.
+        if (stage.Replay == 0 || objective is null && !(recipe.Continues is not null && recipe.Rules.KeepsPeoplesTexts))
+            return objective;
+        var weight = (double)stage.Replay / stage.Prompts;
+        var replayed = new SupervisedObjective(Answers(step, stage.Replay), new(Response: weight));
+        return objective is null ? replayed : new JointObjective(objective, replayed);
+    }
 
     /// <summary>A learning batch may ask for a held-out example. It gets an answer, but must teach nothing.</summary>
     public TripletBatch WithoutHeldOut(TripletBatch played) =>

@@ -1,0 +1,58 @@
+using SelfJudge.Answering;
+using SelfJudge.Answering.Answers;
+using SelfJudge.Hosting.Recipes;
+using SelfJudge.Preferences.Data.Tasks;
+using SelfJudge.Preferences.Recipes;
+using SelfJudge.Runs.Continuing;
+using SelfJudge.Runs.Folders;
+using SelfJudge.Runs.Logs;
+
+namespace SelfJudge.Hosting.Aligning;
+
+/// <summary>
+/// Starts the run that learns from a submitted file, for consoles, programs and pages. Corrected results get the same
+/// run as from <c>align</c>, and any other file becomes a learning batch.
+/// </summary>
+/// <param name="check">May refuse the recipe before anything is written.</param>
+internal sealed class SheetLearning(Continuation earlier, RunFolder folder, PromptFile prompts, LearningChoices choices,
+    Action<Recipe> check)
+{
+    public Task<T> Start<T>(Func<Recipe, Task<T>> begin)
+    {
+        var hasCorrections = prompts.Named(HasCorrections);
+        if (hasCorrections && earlier.Earlier.Rules.KeepsPeoplesTexts)
+            return StartCorrections(begin);
+        if (hasCorrections)
+            RunRecipe.Warn($"a batch of this revision learns no corrections; 'align --model {earlier.Run.Name} --data "
+                + $"{prompts.Name}' does");
+        return LearningBatch.Start(earlier, folder, prompts, choices, check, begin);
+    }
+
+    /// <exception cref="UserError">The file has no new example.</exception>
+    public Task<T> StartCorrections<T>(Func<Recipe, Task<T>> begin)
+    {
+        var options = new AlignOptions { Model = earlier.Run.Path, Data = [prompts.Location] };
+        var planned = prompts.Named(new CorrectionPlanner(earlier, options, [], [prompts.Location]).Draft).Recipe;
+        // The run keeps a copy, because an upload is soon deleted, and a user goes on editing.
+        var copy = Path.Combine(folder.Submitted, Path.GetFileName(prompts.Location));
+        var recipe = choices.AppliedTo(planned, earlier.Run.Name) with { Data = RunRecipe.DataOf([copy]) };
+        recipe = RecipeFile.With(recipe, $"continuing {earlier.Run.Name}", []);
+        earlier.Check(recipe);
+        check(recipe);
+        return SubmittedRun.Start(folder, recipe, Copy, begin);
+
+        void Copy()
+        {
+            Directory.CreateDirectory(folder.Submitted);
+            File.Copy(prompts.Location, copy);
+        }
+    }
+
+    private bool HasCorrections()
+    {
+        if (earlier.Earlier.Task is null || !File.Exists(prompts.Location) || !TaskRows.HoldsResults(prompts.Location))
+            return false;
+        var next = earlier.Next(needsWinner: true) with { Data = RunRecipe.DataOf([prompts.Location]) };
+        return new ExampleData(next, TaskLogs.ReadExamples(earlier.Run)).Added is [_, ..];
+    }
+}
