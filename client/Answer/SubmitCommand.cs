@@ -10,6 +10,7 @@ using SelfJudge.Client.Train;
 using SelfJudge.CommandLine;
 using SelfJudge.Hosting;
 using SelfJudge.Hosting.Sessions;
+using SelfJudge.Preferences.Data.Tasks;
 using SelfJudge.Preferences.Recipes;
 
 namespace SelfJudge.Client.Answer;
@@ -161,6 +162,8 @@ internal sealed class SubmitCommand
             : throw new UserError($"--out {output}: with --learn, name a file that is not there yet");
         var form = AnswerFile.FormOf(file, parse.GetValue(_short));
         var import = ImportOptions.Of(parse, file);
+        if (import is not null && TaskRows.HoldsResults(parse.GetValue(_prompts)!))
+            throw ImportFile.OfResults();
         await using var client = new SelfJudgeClient(cluster, device, parse.GetValue(CommandLineProgram.Verbose));
         var options = _learn.Complete(parse, new LearnOptions
         {

@@ -72,7 +72,7 @@ try {
   await row(2).getByRole("button", { name: "Accept" }).waitFor();
   await correct(colleague, "Too late.");
   await row(0, colleague).getByText(`has meanwhile chosen “${corrected}”`).waitFor();
-  await look("review", "mark");
+  await look("review", "mark:visible");
 
   process.kill(silos()[0].process_id, "SIGKILL");
   do await setTimeout(1000);

@@ -13,6 +13,8 @@ internal sealed class ImportFile(string path, bool withDoubtful)
 
     public static UserError Changed(string file) => new($"{file} has changed or is gone: put it back, or {Instead}");
 
+    public static UserError OfResults() => new("these rows are results: submit the original sheet with --for-import");
+
     public static UserError NoColumn(string place, string fill) =>
         new($"{place}: --for-import adds no column: give the sheet an empty column \"{fill}\"");
 
@@ -60,7 +62,7 @@ internal sealed class ImportFile(string path, bool withDoubtful)
         if (input.Shape.Fill is not { } fill)
             throw new UserError("--for-import fills a sheet's blank cells, so it needs a model of 'align --fill'");
         if (input.Shape.IsRefreshed)
-            throw new UserError("these rows came from earlier results: submit the original sheet with --for-import");
+            throw OfResults();
         sheet ??= input.Shape.Source;
         if (sheet is null || !RowFiles.Ends(sheet, ".csv", ".tsv", ".txt", RowFiles.Workbook))
             throw new UserError($"these rows are not known to be of one .csv, .tsv or .xlsx file: {Instead}");

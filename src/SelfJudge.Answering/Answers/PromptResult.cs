@@ -81,6 +81,7 @@ internal sealed record PromptResult(int Index, string Job, IReadOnlyList<PromptT
     {
         var text = prompt.Given ?? "";
         PromptResult own = new(index, job, prompt.Turns, text, -1, [], [], []) { Id = prompt.Id, Error = prompt.Error };
+        var author = prompt.Origin == CellOrigin.Corrected ? AnswerHash.OfCorrection : AnswerHash.OfPerson;
         return prompt.Origin switch
         {
             CellOrigin.Input => own,
@@ -89,7 +90,7 @@ internal sealed record PromptResult(int Index, string Job, IReadOnlyList<PromptT
             {
                 ByPerson = true,
                 Check = Corrections.ByPerson,
-                Hash = AnswerHash.Of(prompt.Turns[^1].Content, text),
+                Hash = AnswerHash.Of(prompt.Turns[^1].Content, text, author),
             },
         };
     }

@@ -3,6 +3,7 @@ using SelfJudge.Answering.Answers;
 using SelfJudge.Hosting.Recipes;
 using SelfJudge.Preferences.Data.Tasks;
 using SelfJudge.Preferences.Recipes;
+using SelfJudge.Preferences.Sampling;
 using SelfJudge.Runs.Continuing;
 using SelfJudge.Runs.Folders;
 using SelfJudge.Runs.Logs;
@@ -19,10 +20,10 @@ internal sealed class SheetLearning(Continuation earlier, RunFolder folder, Prom
 {
     public Task<T> Start<T>(Func<Recipe, Task<T>> begin)
     {
-        var hasCorrections = prompts.Named(HasCorrections);
-        if (hasCorrections && earlier.Earlier.Rules.KeepsPeoplesTexts)
+        var isResults = earlier.Earlier.Task is not null && TaskRows.HoldsResults(prompts.Location);
+        if (isResults && earlier.Earlier.Rules.KeepsPeoplesTexts && prompts.Named(HasCorrections))
             return StartCorrections(begin);
-        if (hasCorrections)
+        if (isResults && !earlier.Earlier.Rules.KeepsPeoplesTexts)
             RunRecipe.Warn($"a batch of this revision learns no corrections; 'align --model {earlier.Run.Name} --data "
                 + $"{prompts.Name}' does");
         return LearningBatch.Start(earlier, folder, prompts, choices, check, begin);
@@ -31,6 +32,9 @@ internal sealed class SheetLearning(Continuation earlier, RunFolder folder, Prom
     /// <exception cref="UserError">The file has no new example.</exception>
     public Task<T> StartCorrections<T>(Func<Recipe, Task<T>> begin)
     {
+        if (!File.Exists(prompts.Location) || choices.Sampling != new SamplingOverrides())
+            throw new UserError($"{prompts.Name} has corrections: submit them as one file and without options of "
+                + $"sampling, or use 'align --model {earlier.Run.Name} --data'");
         var options = new AlignOptions { Model = earlier.Run.Path, Data = [prompts.Location] };
         var planned = prompts.Named(new CorrectionPlanner(earlier, options, [], [prompts.Location]).Draft).Recipe;
         // The run keeps a copy, because an upload is soon deleted, and a user goes on editing.
@@ -50,8 +54,6 @@ internal sealed class SheetLearning(Continuation earlier, RunFolder folder, Prom
 
     private bool HasCorrections()
     {
-        if (earlier.Earlier.Task is null || !File.Exists(prompts.Location) || !TaskRows.HoldsResults(prompts.Location))
-            return false;
         var next = earlier.Next(needsWinner: true) with { Data = RunRecipe.DataOf([prompts.Location]) };
         return new ExampleData(next, TaskLogs.ReadExamples(earlier.Run)).Added is [_, ..];
     }

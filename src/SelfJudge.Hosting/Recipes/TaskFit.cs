@@ -56,7 +56,8 @@ internal static class TaskFit
         return data;
 
         bool IsRead(PromptRow row) =>
-            row.Error is null && row.Prompt[^1].Content != "" && !(row.Given?.Length > recipe.Task!.LongestAnswer);
+            row.Error is null && row.Prompt[^1].Content != ""
+            && !(row.Author != Authorship.Corrected && row.Given?.Length > recipe.Task!.LongestAnswer);
     }
 
     private static int LengthOf(PromptEncoder encoder, IReadOnlyList<Turn> prompt, string answer) =>

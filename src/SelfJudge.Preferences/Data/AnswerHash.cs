@@ -7,14 +7,18 @@ namespace SelfJudge.Preferences.Data;
 /// <summary>Recognizes a model's answer in a file that a spreadsheet has saved since.</summary>
 internal static class AnswerHash
 {
+    /// <summary>A hash's first letter says whose text it was when the results were written.</summary>
+    public const char OfModel = 'h', OfPerson = 'p', OfCorrection = 'c';
+
     private static readonly CultureInfo Invariant = CultureInfo.InvariantCulture;
 
     /// <summary>It begins with a letter, so that no spreadsheet takes it for a number.</summary>
-    public static string Of(string input, string answer) => $"h{PartOf(answer)}-{PartOf(input)}";
+    public static string Of(string input, string answer, char author = OfModel) =>
+        $"{author}{PartOf(answer)}-{PartOf(input)}";
 
     /// <summary>Whether a hash is that of an answer, even if the row's input has been edited.</summary>
     public static bool Fits(string hash, string answer) =>
-        hash.StartsWith($"h{PartOf(answer)}-", StringComparison.Ordinal);
+        hash is [_, .. var parts] && parts.StartsWith($"{PartOf(answer)}-", StringComparison.Ordinal);
 
     private static string PartOf(string text) => $"{XxHash32.HashToUInt32(Encoding.UTF8.GetBytes(Canonical(text))):x8}";
 

@@ -19,7 +19,8 @@ internal static class Corrections
     /// <summary>What the column check says of a person's text, and what a person writes there to confirm.</summary>
     public const string ByPerson = "a person's text", Ok = "ok";
 
-    public static bool IsByPerson(JsonElement row) => $"{ResultColumns.Last(row, ResultColumns.Check)}" == ByPerson;
+    public static bool IsByPerson(JsonElement row) =>
+        $"{ResultColumns.Last(row, ResultColumns.Hash)}" is [AnswerHash.OfPerson or AnswerHash.OfCorrection, ..];
 
     /// <summary>Whether somebody has written a verdict such as "yes" or "wrong", which changes nothing.</summary>
     public static bool HasUnknownCheck(PromptRow row) => row is { Given: not null, Author: Authorship.Unchecked }
@@ -27,7 +28,7 @@ internal static class Corrections
         && check is not ("empty" or "cut off" or "repeats itself") && check.Count(' ') < 2 && !check.Contains(':');
 
     public static HashSet<string> HashesOf(IEnumerable<PromptRow> rows) =>
-        [.. rows.SelectMany(row => MarksOf(row.Columns)).Select(mark => mark.Hash)];
+        [.. rows.SelectMany(row => MarksOf(row.Columns)).Select(mark => mark.Hash).Where(hash => hash != "")];
 
     public static bool HasHashes(JsonElement row) => ResultColumns.All(row, ResultColumns.Hash).Count > 0;
 
@@ -59,8 +60,10 @@ internal static class Corrections
         var own = marks.FindAll(mark => mark.Hash == "" ? mark.HasDoubt : AnswerHash.Fits(mark.Hash, answer));
         if (own.Count == 0 && !isKnown)
             return marks.Exists(mark => mark.Hash != "") ? Authorship.Corrected : Authorship.Written;
-        if (own.Count > 0 && IsByPerson(row))
-            return Authorship.Written;
+        if (own.Exists(mark => mark.Hash.StartsWith(AnswerHash.OfCorrection)))
+            return Authorship.Corrected;
+        if (own.Exists(mark => mark.Hash.StartsWith(AnswerHash.OfPerson)))
+            return Authorship.Confirmed;
         // An earlier batch's "ok" was for an earlier answer.
         return own.Append(marks.LastOrDefault()).Any(mark => mark.IsOk) ? Authorship.Confirmed : Authorship.Unchecked;
     }

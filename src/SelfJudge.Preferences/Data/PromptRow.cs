@@ -10,8 +10,8 @@ internal enum CellOrigin
     /// <summary>Nothing: the cell is the user's own.</summary>
     Input,
 
-    /// <summary>A person has corrected or confirmed it.</summary>
-    Person,
+    Corrected,
+    Confirmed,
 
     /// <summary>The cell gets a person's text, which the input did not have.</summary>
     Recalled,

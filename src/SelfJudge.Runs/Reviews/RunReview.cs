@@ -30,7 +30,7 @@ internal sealed class RunReview(RunFolder run, Recipe recipe, ExampleData data)
 
     private IEnumerable<ReviewRow> OfSheet() =>
         from filled in TaskLogs.ReadRows(run.Filled)
-        where filled.Answer is not null || filled.Row.Origin is CellOrigin.Person or CellOrigin.Recalled
+        where filled.Answer is not null || filled.Row.Origin is not (CellOrigin.Input or CellOrigin.Unknown)
         let turns = filled.Row.Prompt.Select(turn => turn.Content)
         select filled.Answer is { } answer ? Of(turns, answer, filled.Others ?? [])
             : ReviewRow.OfPerson(data.Card, turns, filled.Row.Given!);

@@ -25,8 +25,6 @@ public sealed class CorrectionsTests : IDisposable
     [InlineData("2026-03-04", "3/4/2026", "", "Unchecked")]
     [InlineData("One.", "One.", "not ok", "Unchecked")]
     [InlineData("One.", "One.", " Ok ", "Confirmed")]
-    [InlineData("One.", "One.", Corrections.ByPerson, "Written")]
-    [InlineData("One.", "Two.", Corrections.ByPerson, "Corrected")]
     [InlineData("One.", "one.", "", "Corrected")]
     [InlineData("One.", "Two.", "ok", "Corrected")]
     public void Only_a_persons_change_or_ok_makes_an_example(string written, string saved, string check, string author)
@@ -83,7 +81,7 @@ public sealed class CorrectionsTests : IDisposable
         var data = Read([new([new(Role.User, "known")], "Earlier", "", null)], Header, $"x,Old,1,,{hash}",
             $"y,Mine,1,,{hash}", $"z,Old,1,ok,{hash}", "w,Whose,1,,", $"known,Old,1,,{hash}", "Known,,,,", "y,,,,");
 
-        Assert.Equal([" Input", "Mine Person", "Old Person", "Whose Unknown", "Earlier Recalled", " Input",
+        Assert.Equal([" Input", "Mine Corrected", "Old Confirmed", "Whose Unknown", "Earlier Recalled", " Input",
             "Mine Recalled"], data.Sheet.Select(row => $"{row.Given} {row.Origin}"));
         Assert.All(data.Sheet, row => Assert.Equal(["a", "text"], row.Columns.Columns()));
     }
@@ -92,10 +90,32 @@ public sealed class CorrectionsTests : IDisposable
     public void A_verdict_other_than_ok_is_pointed_out(string check, int notes) =>
         Assert.Equal(notes, Read([], Header, $"x,X,60,{check},{AnswerHash.Of("x", "X")}").Report.Notes.Count);
 
+    [Theory, InlineData(AnswerHash.OfPerson, "Confirmed"), InlineData(AnswerHash.OfCorrection, "Corrected")]
+    public void A_persons_text_stays_theirs_after_its_check_was_cleared(char letter, string author)
+    {
+        var data = Read([], Header, $"x,Mine,,,{AnswerHash.Of("x", "Mine", letter)}");
+        Assert.Equal(("Mine", author), (data.Sheet.Single().Given, $"{data.Examples.Single().Author}"));
+    }
+
+    [Theory, InlineData("Wrong", "Second"), InlineData("Second", "First")]
+    public void Only_a_sheet_that_has_shown_a_correction_can_undo_it(string shown, string kept)
+    {
+        var latest = new TaskExample([new(Role.User, "x")], "Second", "", null) { Author = Authorship.Corrected };
+        var data = Read([latest with { Replaces = ["First"] }], Header, $"x,First,,,{AnswerHash.Of("x", shown)}");
+        Assert.Equal(kept, data.Recalled.Find(latest.Prompt));
+    }
+
+    [Fact]
+    public void The_hashes_of_another_models_column_stay()
+    {
+        var data = Read([], $"title,{Header}", $"Title,x,,5,,{AnswerHash.Of("x", "Title")}");
+        Assert.Contains("answer_hash", data.Sheet.Single().Columns.Columns());
+    }
+
     private ExampleData Read(List<TaskExample> inherited, params string[] lines)
     {
         File.WriteAllLines(_folder.In("a.csv"), lines);
         var task = new TaskRecipe { Fill = "text", From = ["a"] };
-        return new(new Recipe { Task = task, Data = new() { Pairs = _folder.In("a.csv") } }, inherited);
+        return new(new Recipe { Revision = 7, Task = task, Data = new() { Pairs = _folder.In("a.csv") } }, inherited);
     }
 }

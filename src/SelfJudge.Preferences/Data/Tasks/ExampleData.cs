@@ -44,7 +44,7 @@ internal sealed class ExampleData : TrainingData
                 + "or correct the answer", remarked.Place);
         var isExample = Rows.Where(IsUsable)
             .ToLookup(row => row is { Given: not null, Author: not Authorship.Unchecked });
-        var given = WorthLearning([.. isExample[true].Select(TaskExample.Of)], inherited ?? []);
+        var given = WorthLearning([.. isExample[true].Select(ExampleOf)], inherited ?? []);
         if (inherited is not null)
             (Examples, Added) = ExampleSets.Merge(inherited, given);
         else if (recipe.Rules.BeginsWithCorrections)
@@ -75,8 +75,9 @@ internal sealed class ExampleData : TrainingData
     public List<PromptRow> Rows { get; } = [];
 
     /// <summary>The same as the run fills them.</summary>
-    public List<PromptRow> Sheet => field ??=
-        _recipe.Rules.KeepsPeoplesTexts ? [.. ReturnedResults.Refreshed(Rows).Select(Recalled.Recall)] : Rows;
+    public List<PromptRow> Sheet => field ??= !_recipe.Rules.KeepsPeoplesTexts ? Rows
+        : [.. from row in ReturnedResults.Refreshed(Rows)
+              select Recalled.Recall(row) with { Shape = (row.Shape ?? new()) with { IsReviewed = true } }];
 
     public PeoplesTexts Recalled => field ??=
         _recipe.Rules.KeepsPeoplesTexts && _recipe.Continues?.Recall != false ? new(Examples) : PeoplesTexts.None;
@@ -140,10 +141,16 @@ internal sealed class ExampleData : TrainingData
 
     private static bool IsUsable(PromptRow row) => row.Error is null && row.Prompt[^1].Content != "";
 
+    private TaskExample ExampleOf(PromptRow row) => TaskExample.Of(row) with
+    {
+        Seen = _recipe.Rules.KeepsPeoplesTexts ? Corrections.HashesOf([row]).LastOrDefault() : null,
+    };
+
     private List<TaskExample> WorthLearning(List<TaskExample> given, List<TaskExample> inherited)
     {
         var task = _recipe.Task!;
-        var isTooLong = given.ToLookup(example => example.Answer.Length > task.LongestAnswer);
+        var isTooLong = given.ToLookup(example =>
+            example.Author == Authorship.Written && example.Answer.Length > task.LongestAnswer);
         if (isTooLong[true].Select(example => example.Place).ToList() is [_, ..] places)
             Report.Note($"too long to be learned ({places.Count} in all), with more than {task.LongestAnswer:N0} "
                 + "characters (task.longest_answer)", string.Join(", ", places.Take(PlacesNamed)));

@@ -66,7 +66,9 @@ internal static class ExampleSets
         if (example.Author == Authorship.Confirmed && known.Exists(old => old.IsHeldOut))
             return false;
         var wasReplaced = known.Exists(old => old.Replaces?.Contains(example.Answer) == true);
-        var undoesCorrection = example.Author == Authorship.Written && known.Exists(IsCorrection);
+        // Only a reviewer who has seen a correction can mean to go back behind it.
+        var isOlder = example.Seen is { } seen && !known.Exists(old => AnswerHash.Fits(seen, old.Answer));
+        var undoesCorrection = (isOlder || example.Author == Authorship.Written) && known.Exists(IsCorrection);
         return !wasReplaced || !isSentAgain.Contains(true) && !undoesCorrection;
     }
 

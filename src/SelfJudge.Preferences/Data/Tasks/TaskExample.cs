@@ -17,6 +17,10 @@ internal sealed record TaskExample(IReadOnlyList<Turn> Prompt, string Answer, st
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string[]? Replaces { get; init; }
 
+    /// <summary>The hash of the text that its reviewer saw; null if that says nothing about its age.</summary>
+    [JsonIgnore]
+    public string? Seen { get; init; }
+
     [JsonIgnore]
     public string Key => ExampleData.KeyOf(Prompt);
 

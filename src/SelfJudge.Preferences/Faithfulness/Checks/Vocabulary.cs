@@ -25,7 +25,7 @@ internal sealed record Vocabulary(Dictionary<string, double> Stating, Dictionary
         {
             var isDoubled = word.Key.Length > 1 && text.Tokens.ElementAtOrDefault(at - 1)?.Key == word.Key;
             var isRepeated = isDoubled || stated.Contains(word.Stem);
-            var isNamed = !isRepeated && !Wording.ContainsKey(word.Stem) && NamesCellBeside(text, word);
+            var isNamed = !isRepeated && CertaintyOf(word) >= Fault.Likely && NamesCellBeside(text, word);
             var certainty = isDoubled ? 1 : isNamed ? 0 : CertaintyOf(word);
             if (certainty > 0)
                 yield return new(isRepeated ? FaultKind.Repeated : FaultKind.Unsupported, "", certainty)
