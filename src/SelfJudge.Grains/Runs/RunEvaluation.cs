@@ -25,7 +25,7 @@ namespace SelfJudge.Grains.Runs;
 /// <summary>The end of every run: its models answer and are measured, one is chosen, and all is written.</summary>
 internal sealed class RunEvaluation(string runId, RunRequest request, Recipe recipe, RunFolder folder, IReadOnlyList<StageSummary> stages,
     TrainingData data, IGrainFactory grains, IReadOnlyList<JudgeKind> kinds, PhaseMeter phase, Action<string> warn,
-    CancellationToken cancellation)
+    TimeProvider time, CancellationToken cancellation)
 {
     private const int BracketSamples = 8;
 
@@ -86,7 +86,7 @@ internal sealed class RunEvaluation(string runId, RunRequest request, Recipe rec
             warn(task.Warning);
         if (recipe.FillsSheet)
             await new SheetFill(recipe, folder, Examples!, Answers, _phases).Run(chosen);
-        return await Task.Run(() => new RunReview(folder, recipe, Examples!).AddTo(task));
+        return await Task.Run(() => new RunReview(folder, recipe, Examples!, time).AddTo(task));
     }
 
     private async Task Answer(PairedScores? paired)

@@ -151,7 +151,7 @@ internal sealed class RunExecution(string runId, RunRequest request, Recipe reci
         await Task.Run(() => Inheritance.Record(_folder, recipe, data));
         using var stop = new CancellationTokenSource();
         var evaluating = new RunEvaluation(runId, request, recipe, _folder, _progress.Finished, data, grains, Kinds,
-            _progress.Evaluating, _progress.Warnings.Add, stop.Token).Run(() => _progress.Seconds);
+            _progress.Evaluating, _progress.Warnings.Add, time, stop.Token).Run(() => _progress.Seconds);
         await Task.WhenAny(evaluating, _cancelled.Task, _abandoned.Task);
         await stop.CancelAsync();
         await evaluating;

@@ -4,7 +4,7 @@ using SelfJudge.Runs.Folders;
 namespace SelfJudge.Runs.Reviews;
 
 /// <summary>Keeps a run's review in its folder, so that it needs no cluster and moves with the run.</summary>
-internal sealed class FolderReviewStore(RunFolder run) : IReviewStore
+internal sealed class FolderReviewStore(RunFolder run, TimeProvider time) : IReviewStore
 {
     private const int Attempts = 500, PauseMilliseconds = 20;
 
@@ -34,7 +34,7 @@ internal sealed class FolderReviewStore(RunFolder run) : IReviewStore
             }
             catch (IOException) when (attempt < Attempts)
             {
-                await Task.Delay(PauseMilliseconds);
+                await Task.Delay(TimeSpan.FromMilliseconds(PauseMilliseconds), time);
             }
     }
 }

@@ -8,7 +8,7 @@ using SelfJudge.Runs.Logs;
 namespace SelfJudge.Runs.Reviews;
 
 /// <summary>Reviews a run's answers to its sheet or batch once, for its result and for its review page.</summary>
-internal sealed class RunReview(RunFolder run, Recipe recipe, ExampleData data)
+internal sealed class RunReview(RunFolder run, Recipe recipe, ExampleData data, TimeProvider time)
 {
     private const int DoubtfulShown = 50;
 
@@ -16,7 +16,7 @@ internal sealed class RunReview(RunFolder run, Recipe recipe, ExampleData data)
     {
         var rows = (recipe.Batch is null ? OfSheet() : OfBatch()).ToList();
         if (rows.Count > 0)
-            await new ReviewBook(new FolderReviewStore(run))
+            await new ReviewBook(new FolderReviewStore(run, time))
                 .Write(rows.ToAsyncEnumerable(), data.Card.LeavesFactsUnchecked());
         List<DoubtfulRow> doubtful = [..
             from row in rows

@@ -14,7 +14,7 @@ public sealed partial class ResultSourceTests
         const string Mine = "A tall rose.";
         using var folder = new TemporaryFolder();
         var first = jobs.Runs["filled"].Handle;
-        var book = new ReviewBook(new FolderReviewStore(new(first.Folder)));
+        var book = new ReviewBook(new FolderReviewStore(new(first.Folder), TimeProvider.System));
         var row = (await book.Page(0))[0].Row;
         await book.Save(0, new(row.Key, 1, Mine, ""));
         await new ReviewedSheet(jobs.SourceOf("filled"), book).Write(folder.In("edited.csv"));

@@ -7,7 +7,7 @@ public sealed class ReviewBookTests : IDisposable
 {
     private readonly TemporaryFolder _folder = new();
 
-    private ReviewBook Book => new(new FolderReviewStore(new(_folder.In("run"))));
+    private ReviewBook Book => new(new FolderReviewStore(new(_folder.In("run")), TimeProvider.System));
 
     public void Dispose() => _folder.Dispose();
 

@@ -38,6 +38,7 @@ internal static class PlayRoutes
             await call.Send(new PlayEvent(piece.Sample, piece.Text));
         }
         var (samples, shown) = (ReplyPiece.Join(pieces), -1);
+        var texts = samples.Select(sample => $"{sample.Sample}: {sample.Text}").ToList();
         call.Count([samples]);
         await Show((await model.Choose(asked, samples, Show, call.Cancellation)).Bracket);
 
@@ -48,7 +49,7 @@ internal static class PlayRoutes
             shown = bracket.Round;
             await call.Send(new PlayEvent(Round: bracket.Round + 1, Winner: bracket.IsDecided ? bracket.Champion : null,
                 Drawing: samples.Count == 1 ? "" : BracketDrawing.Draw(
-                    new BracketResult(request.Model, request.Prompt, [.. samples.Select(s => $"{s.Sample}: {s.Text}")], bracket))));
+                    new BracketResult(request.Model, asked.Prompt.Turns![^1].Content, texts, bracket))));
         }
     }
 }

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.DependencyInjection;
 using SelfJudge.Abstractions;
 using SelfJudge.Answering;
 using SelfJudge.Answering.Answers;
@@ -37,7 +38,8 @@ internal static class LearningRoutes
         using var prompts = await NewBatchRoute.Receive(http, form.Name, form.Column);
         var choices = new LearningChoices(form.Samples, form.Kl, new() { MaxNewTokens = form.Tokens });
         var started = await next.Learning(prompts, choices).Start(next.Begin);
-        await prompts.KeepWorkbook(new(new FolderReviewStore(next.Folder)));
+        var time = http.RequestServices.GetRequiredService<TimeProvider>();
+        await prompts.KeepWorkbook(new(new FolderReviewStore(next.Folder, time)));
         return started;
     }
 

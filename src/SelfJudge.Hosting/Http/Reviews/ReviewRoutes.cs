@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.DependencyInjection;
 using SelfJudge.Answering;
 using SelfJudge.Hosting.Access;
 using SelfJudge.Runs.Reviews;
@@ -26,7 +27,8 @@ internal static class ReviewRoutes
     }
 
     private static Task<ReviewedJob> JobOf(HttpContext http, RunCatalog catalog) =>
-        ReviewedJob.Find(catalog, $"{http.Request.RouteValues["run"]}", $"{http.Request.RouteValues["batch"]}");
+        ReviewedJob.Find(catalog, $"{http.Request.RouteValues["run"]}", $"{http.Request.RouteValues["batch"]}",
+            http.RequestServices.GetRequiredService<TimeProvider>());
 
     // The request's body is the text.
     private static async Task<IResult> Save(HttpContext http, RunCatalog catalog, int page, string row, int version,

@@ -19,8 +19,8 @@ internal sealed record ReviewedJob(string Name, string Link, string Input, IResu
             : RowFiles.Ends(Input, ".json", ".jsonl", ".jsonl.gz") ? ".jsonl" : ".csv");
 
     /// <summary>One of the two ids is empty.</summary>
-    public static async Task<ReviewedJob> Find(RunCatalog catalog, string run, string batch) =>
-        run != "" ? Of(await catalog.Find(run)) : await Of(await catalog.FindBatch(batch), catalog.Grains!);
+    public static async Task<ReviewedJob> Find(RunCatalog catalog, string run, string batch, TimeProvider time) =>
+        run != "" ? Of(await catalog.Find(run), time) : await Of(await catalog.FindBatch(batch), catalog.Grains!);
 
     public static bool HasAnswers(RunEntry run) =>
         run is { Result: not null, Recipe: { FillsSheet: true } or { Task: not null, Batch: not null } };
@@ -32,13 +32,13 @@ internal sealed record ReviewedJob(string Name, string Link, string Input, IResu
     /// <summary>The reviewed sheet as a temporary file.</summary>
     public Task<PromptFile> Sheet() => PromptFile.Make(FileName, new ReviewedSheet(Source, Book).Write);
 
-    private static ReviewedJob Of(RunEntry run)
+    private static ReviewedJob Of(RunEntry run, TimeProvider time)
     {
         if (!HasAnswers(run))
             throw Unfit($"run {run.Folder.Name}");
         var input = run.Recipe!.Batch?.Name ?? run.Recipe.Data.Pairs ?? run.Folder.Name;
         return new(run.Folder.Name, run.Link, input, IResultSource.Of(run.Folder, run.Recipe)!,
-            new(new FolderReviewStore(run.Folder)), run.Folder);
+            new(new FolderReviewStore(run.Folder, time)), run.Folder);
     }
 
     private static async Task<ReviewedJob> Of(BatchStatus batch, IGrainFactory grains)
