@@ -6,7 +6,6 @@ using SelfJudge.Preferences.Faithfulness;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Preferences.Sampling;
 using SelfJudge.Preferences.Statistics;
-using SelfJudge.Runs.Folders;
 using SelfJudge.Runs.Logs;
 using SelfJudge.Runs.Reporting;
 

@@ -29,11 +29,19 @@ public sealed class ExampleMergeTests : IDisposable
 
     [Theory]
     [InlineData("card", "card", "fee", "card")]
-    [InlineData("card", "card", "fee!", "card!")]
-    [InlineData("card", "card", "fee!", "card+")]
+    [InlineData("card", "card", "fee!", "fee>card")]
     [InlineData("loan", "card", "fee!", "loan")]
     public void A_person_may_change_their_mind(string kept, params string[] sheets) =>
         Assert.Equal(kept, Assert.Single(Line(sheets).Examples).Answer);
+
+    // From revision 7 on, every newer sheet shows the correction, so these must be older.
+    [Theory, InlineData("card!"), InlineData("card+")]
+    public void A_sheet_that_has_not_shown_a_correction_undoes_it_only_in_revision_6(string sheet)
+    {
+        var corrected = Line("card", "fee!").Examples;
+        Assert.Equal("card", Assert.Single(Read(corrected, sheet, Revisions.Sixth).Examples).Answer);
+        Assert.Equal("fee", Assert.Single(Read(corrected, sheet).Examples).Answer);
+    }
 
     [Fact]
     public void An_answer_that_is_left_out_is_named() =>
@@ -83,6 +91,7 @@ public sealed class ExampleMergeTests : IDisposable
         {
             [.. var text, '!'] => $"Where?,{text},,{AnswerHash.Of("Where?", "wrong")}",
             [.. var text, '+'] => $"Where?,{text},ok,{AnswerHash.Of("Where?", text)}",
+            _ when answer.Split('>') is [var shown, var text] => $"Where?,{text},,{AnswerHash.Of("Where?", shown)}",
             _ => $"Where?,{answer},,",
         });
         File.WriteAllLines(_folder.In("a.csv"), ["text,kind,check,answer_hash", .. rows]);

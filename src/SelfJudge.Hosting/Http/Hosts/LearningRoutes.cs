@@ -7,9 +7,6 @@ using SelfJudge.Answering;
 using SelfJudge.Answering.Answers;
 using SelfJudge.Hosting.Access;
 using SelfJudge.Preferences.Data;
-using SelfJudge.Preferences.Recipes;
-using SelfJudge.Runs.Continuing;
-using SelfJudge.Runs.Folders;
 using SelfJudge.Runs.Reviews;
 
 namespace SelfJudge.Hosting;

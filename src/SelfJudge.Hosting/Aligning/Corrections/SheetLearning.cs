@@ -1,6 +1,5 @@
 using SelfJudge.Answering;
 using SelfJudge.Answering.Answers;
-using SelfJudge.Hosting.Recipes;
 using SelfJudge.Preferences.Data.Tasks;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Preferences.Sampling;
@@ -24,8 +23,8 @@ internal sealed class SheetLearning(Continuation earlier, RunFolder folder, Prom
         if (isResults && earlier.Earlier.Rules.KeepsPeoplesTexts && prompts.Named(HasCorrections))
             return StartCorrections(begin);
         if (isResults && !earlier.Earlier.Rules.KeepsPeoplesTexts)
-            RunRecipe.Warn($"a batch of this revision learns no corrections; 'align --model {earlier.Run.Name} --data "
-                + $"{prompts.Name}' does");
+            Notes.Say($"warning: a batch of this revision learns no corrections; 'align --model {earlier.Run.Name} "
+                + $"--data {prompts.Name}' does");
         return LearningBatch.Start(earlier, folder, prompts, choices, check, begin);
     }
 
@@ -35,11 +34,11 @@ internal sealed class SheetLearning(Continuation earlier, RunFolder folder, Prom
         if (!File.Exists(prompts.Location) || choices.Sampling != new SamplingOverrides())
             throw new UserError($"{prompts.Name} has corrections: submit them as one file and without options of "
                 + $"sampling, or use 'align --model {earlier.Run.Name} --data'");
-        var options = new AlignOptions { Model = earlier.Run.Path, Data = [prompts.Location] };
-        var planned = prompts.Named(new CorrectionPlanner(earlier, options, [], [prompts.Location]).Draft).Recipe;
+        var draft = new CorrectionDraft(earlier, new() { Pairs = prompts.Location }, unchanged => unchanged);
+        var planned = prompts.Named(draft.Make).Recipe;
         // The run keeps a copy, because an upload is soon deleted, and a user goes on editing.
         var copy = Path.Combine(folder.Submitted, Path.GetFileName(prompts.Location));
-        var recipe = choices.AppliedTo(planned, earlier.Run.Name) with { Data = RunRecipe.DataOf([copy]) };
+        var recipe = choices.AppliedTo(planned, earlier.Run.Name) with { Data = new() { Pairs = copy } };
         recipe = RecipeFile.With(recipe, $"continuing {earlier.Run.Name}", []);
         earlier.Check(recipe);
         check(recipe);
@@ -54,7 +53,7 @@ internal sealed class SheetLearning(Continuation earlier, RunFolder folder, Prom
 
     private bool HasCorrections()
     {
-        var next = earlier.Next(needsWinner: true) with { Data = RunRecipe.DataOf([prompts.Location]) };
+        var next = earlier.Next(needsWinner: true) with { Data = new() { Pairs = prompts.Location } };
         return new ExampleData(next, TaskLogs.ReadExamples(earlier.Run)).Added is [_, ..];
     }
 }
