@@ -1,4 +1,5 @@
 using System.Net;
+using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Npgsql;
@@ -37,7 +38,9 @@ public sealed class ProviderContractTests : IAsyncDisposable
         await _store.Start(kind);
         var stored = new BatchReviewStore("batch", new RecordStore(await _store.Silo()));
         var book = new ReviewBook(stored);
-        await book.Write(AsyncEnumerable.Repeat(new ReviewRow("row", "", [], "", null, []), 1), false);
+        var row = JsonSerializer.Deserialize<ReviewRow>(
+            """{"Key":"row","Input":"","Cells":[],"Answer":"","Others":[]}""");
+        await book.Write(AsyncEnumerable.Repeat(row!, 1), false);
 
         var told = await Task.WhenAll(book.Save(0, new("row", 1, "a", "")), book.Save(0, new("row", 1, "b", "")));
 
