@@ -25,8 +25,8 @@ internal sealed record ClusterLayout((string Kind, string Address)? Store, strin
     /// <summary>The values of <c>--grader</c>, which every silo gets.</summary>
     public IReadOnlyList<string> Graders { get; init; } = [];
 
-    /// <summary>The file of access tokens, which every silo gets; null if there is none.</summary>
-    public string? Tokens { get; init; }
+    /// <summary>The options of access tokens and roots, which every silo gets.</summary>
+    public Dictionary<string, string> Access { get; init; } = [];
 
     public string Address => Store is var (kind, address) ? $"{kind}://{address}/{ClusterId ?? SelfJudgeCluster.DefaultId}"
         : $"{new IPEndPoint(Listen, _ports[_first!].Numbers[1])}";
@@ -38,7 +38,7 @@ internal sealed record ClusterLayout((string Kind, string Address)? Store, strin
         : string.Join(' ', [PastedCommand.Name, "silo", .. StoreArguments, "--model-host NAME --listen ADDRESS --tls-cert ADDRESS.pem",
             "--tls-key ADDRESS.key --tls-ca ca.pem"]);
 
-    private string PagesHost => Tokens is null || IPAddress.IsLoopback(Listen) ? "http://127.0.0.1"
+    private string PagesHost => !Access.ContainsKey("--tokens") || IPAddress.IsLoopback(Listen) ? "http://127.0.0.1"
         : new UriBuilder("https", $"{Listen}").Uri.GetLeftPart(UriPartial.Authority);
 
     private string[] StoreArguments => Store is var (kind, address)
@@ -63,8 +63,7 @@ internal sealed record ClusterLayout((string Kind, string Address)? Store, strin
         else
             arguments.AddRange(["--model-host", silo.Name, "--device", silo.Device, "--workers", $"{silo.Workers}", .. OfHosts]);
         arguments.AddRange(Graders.Select(grader => $"--grader={grader}"));
-        if (Tokens is not null)
-            arguments.AddRange(["--tokens", Tokens]);
+        arguments.AddRange(Access.Select(option => $"{option.Key}={option.Value}"));
         if (Tls is { } tls)
             arguments.AddRange(["--tls-cert", tls.Certificate, "--tls-key", tls.Key, "--tls-ca", tls.Authority]);
         if (isFirst)

@@ -6,7 +6,6 @@ using SelfJudge.Answering.Graders;
 using SelfJudge.Client.Train;
 using SelfJudge.CommandLine;
 using SelfJudge.Hosting;
-using SelfJudge.Hosting.Access;
 using SelfJudge.Hosting.Clustering;
 using SelfJudge.Hosting.Sessions;
 using SelfJudge.Modeling.Hosting;
@@ -36,10 +35,12 @@ internal sealed class ClusterUpCommand
         new("--listen") { Description = "This machine's address, so that others can join. It needs a server and certificates." };
     private readonly Option<string?> _speed =
         new("--simulated-speed") { Description = "Limit each host to this many sampled tokens a second, to simulate other devices." };
-    private readonly Option<string?> _tokens = new("--tokens")
-    {
-        Description = "A file of lines NAME ROLE TOKEN, which lets other users into the pages, as for 'silo'.",
-    };
+    private readonly Option<string?>[] _access =
+    [
+        new("--tokens") { Description = "A file of lines NAME ROLE TOKEN, which lets other users into the pages." },
+        new("--runs-root") { Description = "Runs must lie below this folder. Tokens that may submit need it." },
+        new("--models-root") { Description = "Models and data must lie below this folder or --runs-root." },
+    ];
     private readonly RegisteredGradersOption _graders = new();
     private readonly TlsOptions _tls = new();
     private readonly Option<string[]> _serve = ServingOptions.Named("--serve",
@@ -58,7 +59,7 @@ internal sealed class ClusterUpCommand
             + "starts as it last was.");
         Array.ForEach<Option>([own._silos, own._devices, own._dtype, .. own._stores.Values, own._clusterId, own._listen, own._serve,
             own._graders.Option, own._speed, own._port, own._open, own._detach, own._background], command.Add);
-        command.Add(own._tokens);
+        Array.ForEach(own._access, command.Add);
         own._tls.AddTo(command);
         command.SetAction(own.Run);
         return command;
@@ -141,14 +142,12 @@ internal sealed class ClusterUpCommand
             throw new UserError($"--listen {parse.GetValue(_listen)}: write the IP address by which others know this machine");
         foreach (var grader in _graders.Resolve(parse))
             GraderFactory.Check(grader, TimeProvider.System);
-        var tokens = parse.GetValue(_tokens) is { } named ? Path.GetFullPath(named) : null;
-        // A wrong file is reported before any silo starts.
-        _ = tokens is null ? null : AccessTokens.Open(tokens);
         return new ClusterLayout(stores.Count == 0 ? null : stores[0], parse.GetValue(_clusterId), listen, _tls.Get(parse),
             [.. new[] { _dtype, _speed }.Where(o => parse.GetValue(o) is not null).Select(o => $"{o.Name}={parse.GetValue(o)}")],
             parse.GetValue(_serve) ?? [], ClusterLayout.FreePortFrom(parse.GetValue(_port)))
         {
-            Tokens = tokens,
+            Access = _access.Where(option => parse.GetValue(option) is not null)
+                .ToDictionary(option => option.Name, option => parse.GetValue(option)!),
             Graders = parse.GetValue(_graders.Option) ?? [],
         };
     }
