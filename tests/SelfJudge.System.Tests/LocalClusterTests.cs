@@ -174,6 +174,27 @@ public sealed class LocalClusterTests : IAsyncDisposable
     }
 
     // A process that has ended stays listed until its parent has looked at it.
+    [Fact(Explicit = true)]
+    public async Task With_access_tokens_only_those_who_may_submit_edit_and_teach()
+    {
+        string[] roles = ["look", "submit"];
+        var tokens = _folder.Write("tokens", roles.Select(role => $"{role} {role} {role.PadRight(32, '0')}"));
+        if (!OperatingSystem.IsWindows())
+            File.SetUnixFileMode(_folder["tokens"], UnixFileMode.UserRead | UnixFileMode.UserWrite);
+        await Succeed("cluster", "up", "--silos", "1", "--detach", "--port", "0", "--tokens", tokens,
+            "--runs-root", Directory.CreateDirectory(_folder["runs"]).FullName,
+            "--models-root", TestData.Path("llama"));
+        using var http = new HttpClient { BaseAddress = new((string)State["pages"]!) };
+
+        foreach (var (role, status) in roles.Zip([403, 404]))
+            foreach (var route in new[] { "review?page=1&row=a&version=0", "review/teach?learn=next" })
+            {
+                http.DefaultRequestHeaders.Authorization = new("Bearer", role.PadRight(32, '0'));
+                using var reply = await http.PostAsync($"/runs/unknown/{route}", new StringContent("text"));
+                Assert.Equal(status, (int)reply.StatusCode);
+            }
+    }
+
     private static bool IsRunning(int process)
     {
         Needs.Linux("/proc");

@@ -46,9 +46,10 @@ internal sealed record Review(int Doubt, string? Check, string[] Columns)
         if (card.Judge.Cells is not null && faults.FindAll(fault => fault.IsSerious) is [_, ..] serious)
             alarms.Add(FaithfulnessScore.Describe(serious)!);
         var check = alarms.Count > 0 ? string.Join("; ", alarms) : FaithfulnessScore.Describe(named);
+        var noted = alarms.Count > 0 ? faults.FindAll(fault => fault.IsSerious) : named;
         return new(doubt, check ?? "the model is unsure", [.. columns.Select(fault => fault.Subject).Distinct()])
         {
-            Suspects = [.. named.Select(WordsOf).OfType<string>().Concat(Ungrounded(card, answer)).Distinct()],
+            Suspects = [.. noted.Select(WordsOf).OfType<string>().Concat(Ungrounded(card, answer)).Distinct()],
         };
     }
 
