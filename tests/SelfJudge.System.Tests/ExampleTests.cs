@@ -135,8 +135,12 @@ public sealed partial class ExampleTests : IAsyncDisposable
             string[] submit = ["submit", "plants.csv", "--model", "shop", "--out", file];
             await Succeed(submit);
             Assert.Contains("holds 90 of 90", await Succeed(submit));
-            await Refused("every row has its light already", "submit", file, "--model", "shop", "--out", "b.csv");
+            Assert.Matches("16 answers .*, 74 filled cells kept",
+                await Succeed("submit", file, "--model", "shop", "--out", $"again-{file}"));
         }
+        Assert.Equal(File.ReadAllText(_folder["a.csv"]), File.ReadAllText(_folder["again-a.csv"]));
+        await Succeed("results", "shop", "--for-import", "--with-doubtful", "--out", "full.csv");
+        await Refused("every row has its light already", "submit", "full.csv", "--model", "shop", "--out", "b.csv");
         Assert.StartsWith(Plants[0].Replace(',', '\t'), File.ReadAllText(_folder["a.tsv"]));
     }
 

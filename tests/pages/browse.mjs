@@ -105,7 +105,7 @@ try {
   await press("Ask");
   await look("play", "h2:text('The answer is sample')");
   const winner = Number((await page.innerText("h2")).split(" ").at(-1));
-  assert.equal(await page.textContent("#answer"), await page.locator("#drawn .said").nth(winner - 1).textContent());
+  assert.equal(await page.textContent("#answer"), await page.locator("#drawn .said").nth(winner).textContent());
   assert.equal(await page.locator("#bracket .score").count(), 3);
 
   await page.goto(past);
