@@ -51,15 +51,16 @@ internal sealed class KernelTeam(int workers, Action<Action<int>> runAll)
     }
 
     /// <summary>The same for c = a·b, by blocks of c.</summary>
-    public static void ForBlocks(MatrixView a, MatrixView b, MatrixView c, MatrixView add, Multiply multiply)
+    public static void ForBlocks(MatrixView a, MatrixView b, MatrixView c, MatrixView add, Multiply multiply) =>
+        ForBlocks(c, a.Columns, (row, rows, column, columns) =>
+            multiply(a.Part(row, 0, rows, a.Columns), b.Part(0, column, b.Rows, columns),
+                c.Part(row, column, rows, columns), add.Part(row, column, rows, columns)));
+
+    /// <summary>The same with a body that is given a block's first row, rows, first column and columns.</summary>
+    public static void ForBlocks(MatrixView c, int depth, Action<int, int, int, int> body)
     {
-        var blocks = BlocksOf(c.Rows, c.Columns, a.Columns, _current?.Workers ?? 1);
-        ForEach(blocks.Count, i =>
-        {
-            var (row, rows, column, columns) = blocks[i];
-            multiply(a.Part(row, 0, rows, a.Columns), b.Part(0, column, b.Rows, columns), c.Part(row, column, rows, columns),
-                add.Part(row, column, rows, columns));
-        });
+        var blocks = BlocksOf(c.Rows, c.Columns, depth, _current?.Workers ?? 1);
+        ForEach(blocks.Count, i => body(blocks[i].Row, blocks[i].Rows, blocks[i].Column, blocks[i].Columns));
     }
 
     /// <summary>

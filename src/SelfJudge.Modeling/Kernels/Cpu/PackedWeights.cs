@@ -44,57 +44,78 @@ internal sealed unsafe class PackedWeights(int outputs, int inputs, bool isFloat
         IndexCheck.Rows(ids, outputs, "token");
         var result = Ops.Empty(Ops.Cpu, ScalarType.Float32, ids.Length, inputs);
         var target = Ops.Address(result);
-        var halves = (ushort*)Scratch.Open(inputs).Take(inputs);
+        var words = (uint*)Scratch.Open(inputs).Take(inputs);
         for (long i = 0; i < ids.Length; i++)
         {
-            Unpack(ids[i], ids[i] + 1, halves);
-            Widen(halves, target + i * inputs, inputs);
+            var source = Matrix.Panel(ids[i] / Columns, 0) + ids[i] % Columns;
+            for (var k = 0; k < inputs / 2; k++)
+                words[k] = source[k * Columns];
+            Widen((ushort*)words, target + i * inputs, inputs);
         }
 
         return result;
     }
 
-    /// <summary>dY·W. One stretch of the sum is unpacked at a time, so training holds no second copy of the weights.</summary>
+    /// <summary>dY·W. One panel of W is made at a time, so training holds no second copy of the weights.</summary>
     public Tensor Backward(Tensor dY)
     {
         var dX = Ops.Empty(Ops.Cpu, ScalarType.Float32, dY.size(0), inputs);
-        var stretch = MatrixProduct.Stretches(outputs).Length;
-        using var scope = Ops.Scope();
-        var halves = (ushort*)Ops.Address(Ops.Empty(Ops.Cpu, ScalarType.Float32, stretch, inputs / 2));
-        var floats = isFloat16 ? Ops.Address(Ops.Empty(Ops.Cpu, ScalarType.Float32, stretch, inputs)) : null;
         MatrixView left = MatrixView.Of(dY), result = MatrixView.Of(dX);
-        for (var start = 0; start < outputs; start += stretch)
-        {
-            var rows = Math.Min(stretch, outputs - start);
-            KernelTeam.ForRows(rows, inputs, (first, end) =>
-            {
-                Unpack(start + first, start + end, halves + first * inputs);
-                if (isFloat16)
-                    Widen(halves + first * inputs, floats + first * inputs, (end - first) * inputs);
-            });
-            var weights = isFloat16 ? new MatrixView(floats, rows, inputs, inputs) : new MatrixView(halves, rows, inputs);
-            MatrixProduct.Multiply(left.Part(0, start, left.Rows, rows), weights, result, 1f, start == 0 ? default : result);
-        }
-
+        MatrixProduct.Check(left, outputs, inputs, result, default);
+        KernelTeam.ForBlocks(result, outputs, (row, rows, column, columns) =>
+            Backward(left.Part(row, 0, rows, outputs), column, result.Part(row, column, rows, columns)));
         return dX;
     }
 
     public void Dispose() => Matrix.Dispose();
 
-    // Eight rows are turned at once where they lie in one panel.
-    private void Unpack(int first, int end, ushort* target)
+    private void Backward(MatrixView dY, int firstColumn, MatrixView dX)
     {
-        var words = inputs / 2;
-        for (int row = first, count; row < end; row += count)
+        var stretch = MatrixProduct.Stretches(outputs).Length;
+        var size = stretch * Columns;
+        var panel = Scratch.Open(size).Take(size);
+        for (var k = 0; k < outputs; k += stretch)
         {
-            count = row % Simd.Width == 0 && row + Simd.Width <= end ? Simd.Width : 1;
-            uint* from = Matrix.Panel(row / Columns, 0) + row % Columns, to = (uint*)target + (long)(row - first) * words;
+            Progress.Advance();
+            var left = dY.Part(0, k, dY.Rows, Math.Min(stretch, outputs - k));
+            for (var j = 0; j < dX.Columns; j += Columns)
+            {
+                Turn(k, k + left.Columns, firstColumn + j, panel);
+                var next = j + Columns < dX.Columns ? Ahead(k, stretch, firstColumn + j + Columns)
+                    : Ahead(k + stretch, stretch, firstColumn);
+                var target = dX.From(0, j);
+                new PanelProduct((uint*)panel, isNarrow: false, stretch, next)
+                    .Multiply(left, target, 1f, k == 0 ? default : target);
+            }
+        }
+    }
+
+    // What Turn reads: a short run of each panel that has some of these rows.
+    private Prefetcher Ahead(int first, int rows, int column)
+    {
+        var runs = PackedMatrix.PanelsOf(first + rows) - first / Columns;
+        var start = (float*)Matrix.Panel(first / Columns, column);
+        return Prefetcher.Of(new MatrixView(start, runs, Columns * Columns / 2, Columns * inputs / 2));
+    }
+
+    // Some rows of W from a column on, as a panel of float32.
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    private void Turn(int first, int end, int column, float* panel)
+    {
+        const int stride = Columns / 2;
+        var turned = stackalloc uint[Simd.Width * stride];
+        new Span<uint>(turned, Simd.Width * stride).Clear();
+        var words = Math.Min(Columns, inputs - column) / 2;
+        for (var row = first; row < end; row += Simd.Width)
+        {
+            var source = Matrix.Panel(row / Columns, column) + row % Columns;
             var k = 0;
-            for (; count > 1 && k + Simd.Width <= words; k += Simd.Width)
-                Simd.Transpose8((float*)from + k * Columns, Columns, (float*)to + k, words);
+            for (; k + Simd.Width <= words; k += Simd.Width)
+                Simd.Transpose8((byte*)(source + k * Columns), Columns * sizeof(uint), (float*)turned + k, stride);
             for (; k < words; k++)
-                for (var i = 0; i < count; i++)
-                    to[i * words + k] = from[k * Columns + i];
+                for (var i = 0; i < Simd.Width; i++)
+                    turned[i * stride + k] = source[k * Columns + i];
+            Widen((ushort*)turned, panel + (row - first) * Columns, Math.Min(Simd.Width, end - row) * Columns);
         }
     }
 
@@ -117,12 +138,19 @@ internal sealed unsafe class PackedWeights(int outputs, int inputs, bool isFloat
             target[i] = (ushort)(bits[i] >> 16);
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private void Widen(ushort* halves, float* target, int count)
     {
         if (isFloat16)
+        {
             TensorPrimitives.ConvertToSingle(new ReadOnlySpan<Half>(halves, count), new Span<float>(target, count));
-        else
-            for (var i = 0; i < count; i++)
-                ((uint*)target)[i] = (uint)halves[i] << 16;
+            return;
+        }
+
+        var i = 0;
+        for (; i + Simd.Lanes <= count; i += Simd.Lanes)
+            (Simd.Words(halves + i) << 16).Store((uint*)target + i);
+        for (; i < count; i++)
+            ((uint*)target)[i] = (uint)halves[i] << 16;
     }
 }
