@@ -153,13 +153,19 @@ public sealed partial class ExampleTests : IAsyncDisposable
         await Succeed("cluster", "up", "--silos", "3", "--detach", "--port", "0", "--serve", "shop=alone");
         var state = JsonNode.Parse(File.ReadAllText(
             Path.Combine(ConsoleProcess.StateOf(_folder.Path), "selfjudge", "cluster", "cluster.json")))!;
-        await Succeed([.. Fill("shop"), .. longer, "--detach"]);
-        using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(4));
-        while (SmallRun.NewestCheckpoint(_folder["shop"]) < 5)
-            await Task.Delay(TimeSpan.FromMilliseconds(20), limit.Token);
-        using (var host = System.Diagnostics.Process.GetProcessById((int)state["silos"]![1]!["process_id"]!))
+        int[] silos = [.. state["silos"]!.AsArray().Select(silo => (int)silo!["process_id"]!)];
+        Task<string> starting;
+        using (var gate = new RunGate(_folder["shop"], silos))
+        {
+            starting = Succeed([.. Fill("shop"), .. longer, "--detach"]);
+            using var limit = new CancellationTokenSource(ConsoleProcess.Limit);
+            while (!gate.AdvanceTo(5) && !starting.IsFaulted)
+                await Task.Delay(TimeSpan.FromMilliseconds(20), limit.Token);
+            using var host = System.Diagnostics.Process.GetProcessById(silos[1]);
             host.Kill();
-        Assert.False(File.Exists(_folder["shop/result.json"]));
+            Assert.False(File.Exists(_folder["shop/result.json"]));
+        }
+        await starting;
         await Succeed("results", "shop", "--wait", "--short", "--out", "shop.jsonl");
         Assert.Equal(File.ReadAllBytes(_folder[$"alone/{Weights}"]), File.ReadAllBytes(_folder[$"shop/{Weights}"]));
         Assert.Equal(Cells("alone.jsonl", "label"), Cells("shop.jsonl", "label"));

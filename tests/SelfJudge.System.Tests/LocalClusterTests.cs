@@ -138,12 +138,14 @@ public sealed class LocalClusterTests : IAsyncDisposable
     [Fact(Explicit = true)]
     public async Task A_command_is_answered_when_the_coordinator_dies_while_it_connects()
     {
+        Needs.Linux("/proc");
         await Succeed("cluster", "up", "--silos", "1", "--detach", "--port", "0");
         using var coordinator = System.Diagnostics.Process.GetProcessById(Processes()[1]);
         // The port of a frozen silo still takes connections, so the console waits there for an answer.
         await ConsoleProcess.Run("sh", _folder.Path, "-c", $"kill -STOP {coordinator.Id}");
+        var earlier = UnreadGreetings();
         var status = Succeed("cluster", "status");
-        await Task.Delay(TimeSpan.FromSeconds(3), TestContext.Current.CancellationToken);
+        await Until(() => Task.FromResult(UnreadGreetings() > earlier));
 
         coordinator.Kill();
 
@@ -213,6 +215,13 @@ public sealed class LocalClusterTests : IAsyncDisposable
         using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(4));
         while (!await condition())
             await Task.Delay(TimeSpan.FromMilliseconds(200), limit.Token);
+    }
+
+    // The gateway's open connections (state 01) in which the 32 bytes wait that a console sends first.
+    private int UnreadGreetings()
+    {
+        var port = int.Parse($"{State["cluster"]}".Split(':')[^1]);
+        return Regex.Count(File.ReadAllText("/proc/net/tcp"), $@": \w+:{port:X4} \S+ 01 \w+:00000020 ");
     }
 
     // The supervisor's first.

@@ -39,12 +39,11 @@ public sealed class UnsharedFoldersTests(UninterruptedRun uninterrupted) : IDisp
     {
         await using var redis = await Redis.Start(_folder);
         var cluster = $"redis://{redis.Address}/ours";
-        // Slow, so that the run is not over before it is struck.
-        await using var first = await Silo.Start(_folder,
-            [.. redis.Cluster("ours"), "--model-host", "seeing", "--simulated-speed", "1000"]);
+        await using var first = await Silo.Start(_folder, [.. redis.Cluster("ours"), "--model-host", "seeing"]);
         await using var other = await StartOther(redis);
+        using var gate = new RunGate(Run, first.Process.Id);
         await using var client = _folder.StartClient(SmallRun.Train(Run, "--cluster", cluster));
-        await client.Until(() => SmallRun.NewestCheckpoint(Run) > SmallRun.JsftSteps + 1, "a checkpoint of self-training");
+        await client.Until(() => gate.AdvanceTo(SmallRun.JsftSteps + 2), "a checkpoint of self-training");
         await first.Kill();
         while (!(await _folder.Client("show", "run", "--cluster", cluster)).Output.Contains($"waiting for a silo that sees {Run}",
             StringComparison.Ordinal))
