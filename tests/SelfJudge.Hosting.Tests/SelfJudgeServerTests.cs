@@ -95,10 +95,7 @@ public sealed partial class SelfJudgeServerTests : IAsyncLifetime
         await trainer.OpenStage(new StageAssignment(TestRuns.Request(recipe, _folder.In("run")), "SFT"));
         Assert.Empty(await Series("loss"));
         var outcome = await trainer.TrainOnData();
-        // The exporter gives its last answer again for a part of a second, and a step can be faster.
-        var deadline = DateTime.UtcNow.AddMinutes(2);
-        while ((await Series("loss")).Count == 0 && DateTime.UtcNow < deadline)
-            await Task.Delay(50);
+        await Until(async () => (await Series("loss")).Count > 0);
         var loss = Assert.Single(await Series("loss"));
         Assert.Contains("run=\"measured\"", loss);
         Assert.Contains("stage=\"SFT\"", loss);
@@ -109,8 +106,7 @@ public sealed partial class SelfJudgeServerTests : IAsyncLifetime
         await AssertMonitored();
         await trainer.Release();
         // The alert for a run that stands relies on this.
-        for (deadline = DateTime.UtcNow.AddSeconds(20); (await Series("step_time")).Count > 0; await Task.Delay(50))
-            Assert.True(DateTime.UtcNow < deadline, "the figures of a stage outlive it");
+        await Until(async () => (await Series("step_time")).Count == 0);
     }
 
     [Fact]
@@ -122,12 +118,27 @@ public sealed partial class SelfJudgeServerTests : IAsyncLifetime
         foreach (var stages in Enumerable.Range(0, 450).Chunk(150))
         {
             Array.ForEach(stages, stage => instruments.Record("other", $"{stage}", figures));
-            Assert.DoesNotContain("otel_metric_overflow", await _http.GetStringAsync("metrics"));
+            await Until(() => IsExported($"{stages[^1]}"));
             instruments.Forget("other");
-            await Task.Delay(400); // until the exporter's cached answer has expired
         }
         instruments.Record("measured", "late", figures);
+        await Until(() => IsExported("late"));
         Assert.Equal(2, (await Series("step_time")).Count);
+
+        async Task<bool> IsExported(string stage)
+        {
+            var metrics = await _http.GetStringAsync("metrics");
+            Assert.DoesNotContain("otel_metric_overflow", metrics);
+            return metrics.Contains($"stage=\"{stage}\"", StringComparison.Ordinal);
+        }
+    }
+
+    // The exporter repeats its last answer for a moment, by a clock of its own.
+    private static async Task Until(Func<Task<bool>> isShown)
+    {
+        using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(2));
+        while (!await isShown())
+            await Task.Delay(50, limit.Token);
     }
 
     // What the alerts and the dashboard of deploy/monitoring ask Prometheus for.

@@ -37,9 +37,7 @@ public sealed class BatchRoutesTests(ServingSilo silo) : IClassFixture<ServingSi
         // Another silo of the process has counters of the same names.
         await using var idle = new ServingSilo();
         await idle.InitializeAsync();
-        // Views are shared for a moment, so the first may be older than the last request.
-        await Task.Delay(TimeSpan.FromSeconds(1));
-        var view = await Json(http.GetAsync("../api/cluster"));
+        var view = await FreshView(http);
         var counted = Regex.Match(await http.GetStringAsync("../metrics"), "(?m)^model_host_sampled_tokens_total.*} ([0-9]+)").Groups[1];
         Assert.Equal(counted.Value, view.At("silos.0.report.host.sampled_tokens").GetRawText());
         Assert.InRange(int.Parse(counted.Value), 301, 602);
@@ -93,6 +91,20 @@ public sealed class BatchRoutesTests(ServingSilo silo) : IClassFixture<ServingSi
         Assert.Equal(HttpStatusCode.NotFound, (await bob.GetAsync($"files/file-output-{batch}/content")).StatusCode);
         Assert.Equal(HttpStatusCode.NotFound, (await bob.PostAsync($"batches/{batch}/cancel", null)).StatusCode);
         Assert.Equal(HttpStatusCode.Forbidden, (await bob.PostAsync($"../batches/{batch}/cancel", null)).StatusCode);
+    }
+
+    // Views are shared for a moment, so only the one after the present one is sure to be gathered after this call.
+    private static async Task<JsonElement> FreshView(HttpClient http)
+    {
+        using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(5));
+        var present = await Json(http.GetAsync("../api/cluster"));
+        while (true)
+        {
+            var view = await Json(http.GetAsync("../api/cluster"));
+            if (view.Text("at") != present.Text("at"))
+                return view;
+            await Task.Delay(50, limit.Token);
+        }
     }
 
     private static HttpClient Client(ServingSilo of, string key) =>
