@@ -1,3 +1,4 @@
+using System.Runtime.ExceptionServices;
 using SelfJudge.Modeling.Files;
 using SelfJudge.Preferences.Data;
 using SelfJudge.Tests.Shared;
@@ -29,19 +30,42 @@ public sealed class BusyFilesTests : IDisposable
     }
 
     [Fact]
-    public async Task A_file_is_replaced_although_somebody_was_reading_it()
+    public void An_operation_is_done_once_as_soon_as_its_file_is_free()
+    {
+        var pauses = 0;
+        var done = 0;
+        BusyFiles.Repeat("a", () => done += pauses < 3 ? throw new UnauthorizedAccessException() : 1, _ => pauses++);
+        Assert.Equal((3, 1), (pauses, done));
+    }
+
+    [Fact]
+    public void A_file_is_replaced_although_somebody_was_reading_it()
     {
         var file = _folder.In("state");
         File.WriteAllText(file, "old");
-        var reader = File.OpenRead(file);
-        var closing = Task.CompletedTask;
-        AtomicFolder.WriteFile(file, written =>
+        using var reader = File.OpenText(file);
+        var writer = Environment.CurrentManagedThreadId;
+        string? read = null;
+        AppDomain.CurrentDomain.FirstChanceException += FinishReading;
+        try
         {
-            written.Write("new"u8);
-            closing = Task.Delay(300).ContinueWith(_ => reader.Dispose(), TaskScheduler.Default);
-        });
-        await closing;
+            AtomicFolder.WriteFile(file, "new");
+        }
+        finally
+        {
+            AppDomain.CurrentDomain.FirstChanceException -= FinishReading;
+        }
+        Assert.Equal("old", read ?? reader.ReadToEnd());
         Assert.Equal("new", File.ReadAllText(file));
+
+        // The reader stays until the writer has been refused, which happens only on Windows.
+        void FinishReading(object? sender, FirstChanceExceptionEventArgs thrown)
+        {
+            if (Environment.CurrentManagedThreadId != writer || !BusyFiles.IsRefusal(thrown.Exception))
+                return;
+            read ??= reader.ReadToEnd();
+            reader.Close();
+        }
     }
 
     [Fact]
