@@ -78,11 +78,38 @@ public sealed class ServingTests : IAsyncLifetime
         Assert.EndsWith("monday", Assert.Single(await Serving.List()).Model);
     }
 
+    [Fact]
+    public async Task A_started_watch_makes_a_switch_by_itself_after_one_period()
+    {
+        var earlier = Reports();
+        await Watch.StartAsync(default);
+        await Watch.Open();
+        await _cluster.Calls.Answered.Until(_ => Reports() > earlier);
+        var path = Mount("tuesday");
+        var switching = RunServing.UntilSwitched(id => Serving.Switch(id, "shop", path));
+        await UntilStored(path, switching);
+        Assert.Equal("monday", Served);
+
+        _time.Advance(ServingWatch.Period);
+        // It has reported at its start, and does so before and after the switch.
+        await _cluster.Calls.Answered.Until(_ => Reports() >= earlier + 3);
+        await Watch.StopAsync(default);
+
+        Assert.Equal("tuesday", Served);
+        _time.Advance(ServingWatch.Period);
+        Assert.Empty(await switching);
+
+        int Reports() => _cluster.Calls.Answered.Items.Count(call => call.Method == nameof(IServingGrain.Follow));
+    }
+
     private Task LookAfter(TimeSpan time)
     {
         _time.Advance(time);
         return Watch.Follow();
     }
+
+    private async Task UntilStored(string path, Task switching) => await _cluster.Calls.Answered.Until(async _ =>
+        switching.IsFaulted || (await Serving.List()).Any(served => served.Model == path));
 
     private string Mount(string model)
     {
@@ -98,8 +125,7 @@ public sealed class ServingTests : IAsyncLifetime
     {
         var path = Mount(model);
         var switching = RunServing.UntilSwitched(id => Serving.Switch(id, "shop", path));
-        await _cluster.Calls.Answered.Until(async _ =>
-            switching.IsFaulted || (await Serving.List()).Any(served => served.Model == path));
+        await UntilStored(path, switching);
         if (isAway)
             Directory.Delete(path, recursive: true);
         await Watch.Follow();
