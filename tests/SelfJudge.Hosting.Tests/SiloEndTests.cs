@@ -19,7 +19,7 @@ namespace SelfJudge.Hosting.Tests;
 [Collection(nameof(Alone))]
 public sealed class SiloEndTests
 {
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task It_does_not_wait_for_prompts_of_a_batch_that_never_come()
     {
         using var folder = new SystemTests.Processes.TemporaryFolder();

@@ -23,7 +23,7 @@ public sealed class AccessTests : IDisposable
         _others.Dispose();
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Silent_connections_keep_nobody_out_and_a_gateway_names_its_cluster()
     {
         await using var redis = await Redis.Start(_folder);
@@ -45,7 +45,7 @@ public sealed class AccessTests : IDisposable
         await silo.AssertEndsWhenTerminated();
     }
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task Another_user_of_the_machine_can_neither_call_a_silo_nor_join_it()
     {
         await using var silo = await Silo.Start(_folder, "--no-model-host");
@@ -79,7 +79,7 @@ public sealed class AccessTests : IDisposable
             [$"XDG_DATA_HOME={_folder.Path}", Programs.DotNet, "exec", Programs.Silo, "--no-model-host", .. arguments]);
     }
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task A_caller_names_nothing_outside_of_the_roots()
     {
         Needs.SymbolicLinks();

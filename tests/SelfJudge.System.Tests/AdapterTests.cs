@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using SelfJudge.SystemTests.Processes;
+using SelfJudge.Tests.Shared;
 
 namespace SelfJudge.SystemTests;
 
@@ -10,7 +11,7 @@ public sealed class AdapterTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task An_adapter_that_is_trained_on_is_left_as_one_on_the_weights_under_it()
     {
         var run = _folder["run"];

@@ -29,7 +29,7 @@ public sealed class AlignTests : IDisposable
         Assert.False(Directory.Exists(_folder["run"]));
     }
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task Only_the_top_layers_are_adapted_and_a_continued_run_keeps_them()
     {
         _folder.Write("few.jsonl", [.. File.ReadLines(_folder[Pairs()]).Take(30)]);
@@ -52,7 +52,7 @@ public sealed class AlignTests : IDisposable
         await Succeed("data", "inspect", "--data", Pairs(), "--model", TestData.Path("llama"),
             "--judge-template", "instructions-pointwise"));
 
-    [Theory(Explicit = true)]
+    [SlowTheory]
     [InlineData("gemma3", TemplateTraits.None)]
     [InlineData("gemma4", TemplateTraits.EmptyThought | TemplateTraits.DropsThoughts)]
     [InlineData("granite4", TemplateTraits.None)]
@@ -71,7 +71,7 @@ public sealed class AlignTests : IDisposable
             .. SmallRun.Set("stages.Self-Judge.steps=2", "sampling.max_new_tokens=6", "evaluation.prompts=2")]));
     }
 
-    [Fact(Explicit = true), Trait("Tier", "Release")]
+    [SlowFact, Trait("Tier", "Release")]
     public async Task A_planned_run_hands_over_a_model_that_remembers_its_form()
     {
         // All sizes are given, so that nothing depends on this machine's speed.
@@ -105,7 +105,7 @@ public sealed class AlignTests : IDisposable
         Assert.Contains("form: pointwise", File.ReadAllText(_folder["next/recipe.yaml"]));
     }
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task Jsft_trains_the_adapter_that_plan_has_planned_and_resumes_only_on_the_same_data()
     {
         string[] options = ["--model", TestData.Path("llama"), "--data", Pairs(), "--lora", "--judge-form", "pointwise", "--epochs", "0.3",
@@ -120,7 +120,7 @@ public sealed class AlignTests : IDisposable
         Assert.Contains("pairs.jsonl has changed since the run began", (await _folder.Client("resume", "run")).Errors);
     }
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task The_demo_aligns_counts_its_labels_and_names_a_model()
     {
         string[] command = ["demo", "--model", TestData.Path("llama"), "--align", "--quick", "--out", "demo"];

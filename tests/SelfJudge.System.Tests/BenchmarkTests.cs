@@ -23,7 +23,7 @@ public sealed class BenchmarkTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task MT_Bench_has_two_turns_references_and_no_tournament_for_greedy_questions_and_goes_on_after_a_failure()
     {
         _folder.Write("bench/question.jsonl", """{"question_id": 1, "category": "writing", "turns": ["a tale {answer}", "more"]}""",
@@ -65,7 +65,7 @@ public sealed class BenchmarkTests : IDisposable
         Assert.Equal([-1, -1], Rows("local/model_judgment/llama_single.jsonl").Select(row => row.GetProperty("score").GetDouble()));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Vicuna_judges_both_orders_and_puts_several_models_into_one_table()
     {
         _folder.Write("bench/question.jsonl", """{"question_id": 1, "category": "generic", "turns": ["why"]}""",
@@ -84,7 +84,7 @@ public sealed class BenchmarkTests : IDisposable
             .GetString()));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task AlpacaEval_writes_outputs_and_annotations_by_an_endpoint_and_by_a_local_judge()
     {
         _folder.Write("questions.json", JsonSerializer.Serialize(new[] { "", new string('x', 200), new string('y', 200), "z"

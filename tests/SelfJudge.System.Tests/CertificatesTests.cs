@@ -17,7 +17,7 @@ public sealed class CertificatesTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task A_cluster_that_other_machines_reach_lets_in_who_has_a_certificate_of_its_authority()
     {
         await Make("ours", Host);
@@ -46,7 +46,7 @@ public sealed class CertificatesTests : IDisposable
         Assert.Contains("who does not have a certificate for it", first.Process.Output, StringComparison.Ordinal);
     }
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task A_cluster_with_certificates_speaks_with_its_redis_by_them()
     {
         await Make("ours", Host);
@@ -60,7 +60,7 @@ public sealed class CertificatesTests : IDisposable
             + $"the connection: ");
     }
 
-    [Fact]
+    [SlowFact]
     public async Task A_silo_that_other_machines_would_reach_does_not_start_without_a_silos_certificate()
     {
         AssertRefused(await Start("--listen", "0.0.0.0", "--advertise", Host),

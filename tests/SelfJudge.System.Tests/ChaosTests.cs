@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using SelfJudge.SystemTests.Processes;
+using SelfJudge.Tests.Shared;
 
 namespace SelfJudge.SystemTests;
 
@@ -22,7 +23,7 @@ public sealed class ChaosTests(ITestOutputHelper output) : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task A_run_comes_to_the_same_end_whatever_strikes_its_cluster()
     {
         var (seed, strikes) = (Given(SeedVariable, Random.Shared.Next(1000)), Given(StrikesVariable, DefaultStrikes));

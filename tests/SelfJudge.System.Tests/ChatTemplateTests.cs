@@ -20,7 +20,7 @@ public sealed class ChatTemplateTests : IDisposable
 
     /// <summary>The loss of a step is what an independent model has on the tokens that an independent mask marks, see
     /// <c>tests/data/make/dialogues.py</c>.</summary>
-    [Theory]
+    [SlowTheory]
     [InlineData("llama")]
     [InlineData("shared/stories260k")]
     public async Task A_fine_tune_learns_what_the_assistant_said_and_keeps_its_template(string checkpoint)

@@ -13,7 +13,7 @@ public sealed class CheckpointTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [Theory(Explicit = true)]
+    [SlowTheory]
     [InlineData("llama")]
     [InlineData("shared/stories260k")]
     public async Task A_trained_checkpoint_answers_by_tournament_and_learns_an_adapter(string checkpoint)

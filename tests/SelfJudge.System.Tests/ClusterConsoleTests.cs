@@ -1,4 +1,5 @@
 using SelfJudge.SystemTests.Processes;
+using SelfJudge.Tests.Shared;
 
 namespace SelfJudge.SystemTests;
 
@@ -11,7 +12,7 @@ public sealed class ClusterConsoleTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task A_run_is_handed_to_a_cluster_which_goes_on_with_it_whatever_consoles_do()
     {
         await using var silo = await Silo.Start(_folder);
@@ -47,7 +48,7 @@ public sealed class ClusterConsoleTests : IDisposable
             unknown.Errors);
     }
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task A_cluster_says_what_it_consists_of()
     {
         await using var first = await Silo.Start(_folder, "--no-model-host");

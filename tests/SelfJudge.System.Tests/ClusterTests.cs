@@ -10,7 +10,7 @@ public sealed class ClusterTests(UninterruptedRun uninterrupted) : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task When_the_first_silo_dies_the_others_say_so_and_end()
     {
         await using var first = await Silo.Start(_folder, "--no-model-host");
@@ -21,7 +21,7 @@ public sealed class ClusterTests(UninterruptedRun uninterrupted) : IDisposable
         Assert.StartsWith($"the first silo, at {first.Address}, has ended, so this one ends too", ended.Errors);
     }
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task Two_silos_share_the_work_and_models_are_where_the_model_host_is()
     {
         if (OperatingSystem.IsWindows())
@@ -58,7 +58,7 @@ public sealed class ClusterTests(UninterruptedRun uninterrupted) : IDisposable
         await coordinating.AssertEndsWhenTerminated();
     }
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task A_cluster_makes_run_after_run_reads_files_again_that_changed_and_its_end_is_told()
     {
         await using var silo = await Silo.Start(_folder);
@@ -88,7 +88,7 @@ public sealed class ClusterTests(UninterruptedRun uninterrupted) : IDisposable
         Assert.DoesNotContain("   at ", told.Errors, StringComparison.Ordinal);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task A_cluster_without_a_model_host_says_so()
     {
         await using var silo = await Silo.Start(_folder, "--no-model-host");
@@ -99,7 +99,7 @@ public sealed class ClusterTests(UninterruptedRun uninterrupted) : IDisposable
         Assert.Equal("the cluster has no model host: start a silo with one\n", submitted.Errors);
     }
 
-    [Theory]
+    [SlowTheory]
     [InlineData("--primary", "localhost", "--primary localhost: write it as ADDRESS:PORT, such as 127.0.0.1:11111")]
     [InlineData("--workers", "0", "--workers 0: must be a whole number from 1 to 1024")]
     [InlineData("--redis", "localhost", "--redis localhost: write it as HOST:PORT")]

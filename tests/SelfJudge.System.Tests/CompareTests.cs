@@ -90,7 +90,7 @@ public sealed class CompareTests(UninterruptedRun uninterrupted) : IDisposable
             + $"or rule for inconsistent pairs; name another file with --out\n", [.. arguments, "--judge-template", "hh-helpful"]);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task A_busy_endpoint_is_asked_again_and_the_key_goes_nowhere_else()
     {
         await using var server = await ChatServer.Start(r => r.Number == 1 ? (429, "slow down") : (200, "B"));
@@ -122,7 +122,7 @@ public sealed class CompareTests(UninterruptedRun uninterrupted) : IDisposable
         Assert.Equal((2, 4, false), (server.Requests.Count, Lines().Count, File.Exists($"{Out}.paid")));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Jobs_without_any_verdict_fail()
     {
         await using var server = await ChatServer.Start(_ => (400, "content_filter"));
@@ -144,7 +144,7 @@ public sealed class CompareTests(UninterruptedRun uninterrupted) : IDisposable
         }
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Nonsense_is_no_verdict_and_counted()
     {
         await using var server = await ChatServer.Start(r => (200, r.A == "y" ? "I cannot decide." : "A"));
@@ -208,7 +208,7 @@ public sealed class CompareTests(UninterruptedRun uninterrupted) : IDisposable
         Assert.False(File.Exists(Out));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Two_real_models_answer_by_the_same_seeds_and_one_of_them_may_judge()
     {
         var model = TestData.Path("llama");
@@ -259,7 +259,7 @@ public sealed class CompareTests(UninterruptedRun uninterrupted) : IDisposable
         Assert.True((double)lines[^1]["summary"]!["a"]!["mean_tokens"]! is > 0 and <= 24);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task The_oracle_judges_models_of_the_built_in_world()
     {
         var run = await uninterrupted.Folder;

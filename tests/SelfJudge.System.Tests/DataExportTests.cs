@@ -1,5 +1,6 @@
 using System.Globalization;
 using SelfJudge.SystemTests.Processes;
+using SelfJudge.Tests.Shared;
 
 namespace SelfJudge.SystemTests;
 
@@ -9,7 +10,7 @@ public sealed class DataExportTests(UninterruptedRun uninterrupted) : IDisposabl
 
     public void Dispose() => _folder.Dispose();
 
-    [Fact]
+    [SlowFact]
     public async Task A_runs_triplets_are_exported_and_every_command_reads_them()
     {
         var run = await uninterrupted.Folder;

@@ -41,7 +41,7 @@ public sealed class DataInspectTests : IDisposable
         Assert.Equal((2, 3, 3), ((int)judged["cut"]!["context"]!, (int)judged["cut"]!["response_a"]!, (int)judged["cut"]!["response_b"]!));
     }
 
-    [Theory]
+    [SlowTheory]
     [InlineData("preferences/hh.jsonl.gz", "llama", "rows: 400 read, 381 kept")]
     [InlineData("shared/hh-rlhf/helpful-base/first1500.jsonl.gz", "shared/stories260k", "rows: 1500 read, 1487 kept")]
     public async Task What_is_learned_of_rows_of_HH_is_shown(string data, string model, string rows)

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using SelfJudge.SystemTests.Processes;
+using SelfJudge.Tests.Shared;
 
 namespace SelfJudge.SystemTests;
 
@@ -11,7 +12,7 @@ public sealed class DemoTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task The_quick_demo_leaves_everything_that_scripts_rely_on()
     {
         var ended = await _folder.Client("demo", "--quick", "--seed", "3", "--out", Run);

@@ -1,6 +1,7 @@
 using System.Runtime.Intrinsics.X86;
 using System.Text.Json;
 using SelfJudge.SystemTests.Processes;
+using SelfJudge.Tests.Shared;
 
 namespace SelfJudge.SystemTests;
 
@@ -10,7 +11,7 @@ public sealed class EightBitTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task A_run_says_how_far_its_sampler_lies_from_its_trainer_and_the_doctor_finds_that_fit()
     {
         Assert.SkipUnless(Avx2.IsSupported, "this processor has no AVX2");

@@ -17,7 +17,7 @@ public sealed class EndToEndTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task A_checkpoint_learns_to_judge_and_by_its_own_judgment_whatever_kills_it()
     {
         var data = _folder.Write("hh.jsonl", HhRows.First(Rows));
@@ -84,7 +84,7 @@ public sealed class EndToEndTests : IDisposable
             + $"{adapter} --merge --out DIR\n"), (ended.ExitCode, ended.Errors));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Offline_learning_takes_pairs_longer_than_the_model()
     {
         var recipe = _folder.Write("dpo.yaml", "name: dpo", "data: {pairs: none}", "model: {path: none, dialogue_template: auto}",

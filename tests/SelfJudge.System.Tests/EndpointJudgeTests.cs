@@ -1,4 +1,5 @@
 using SelfJudge.SystemTests.Processes;
+using SelfJudge.Tests.Shared;
 
 namespace SelfJudge.SystemTests;
 
@@ -9,7 +10,7 @@ public sealed class EndpointJudgeTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task The_policy_learns_what_the_endpoint_prefers_and_is_measured_by_it()
     {
         // It prefers the longer of two responses, except that it does not understand a question with nine in it.
@@ -36,7 +37,7 @@ public sealed class EndpointJudgeTests : IDisposable
             StringComparison.Ordinal);
     }
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task An_endpoint_that_cannot_judge_is_heard_of_before_anything_is_trained()
     {
         await using var server = await ChatServer.Start(_ => (404, "no"));

@@ -12,7 +12,7 @@ public sealed class EvaluationTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [Fact]
+    [SlowFact]
     public async Task A_run_on_HH_rows_is_judged_by_its_own_judge_unless_another_is_named()
     {
         var model = TestData.Path("llama");

@@ -6,7 +6,7 @@ namespace SelfJudge.SystemTests;
 /// <summary>Results that say which rows to check, and come back with corrections.</summary>
 public sealed partial class ExampleTests
 {
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task Corrected_results_continue_the_run_from_its_own_weights()
     {
         await Succeed(Fill("shop"));
@@ -31,7 +31,7 @@ public sealed partial class ExampleTests
             await Succeed("submit", "plants.csv", "--model", "next", "--learn", "third", "--out", "b.csv"));
     }
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task A_corrected_label_becomes_a_possible_answer_and_a_key_does_not()
     {
         _folder.Write("a.csv", ["question,answer", .. Enumerable.Range(0, 20).Select(n => $"Why {n}?,l{n % 2}")]);
@@ -51,7 +51,7 @@ public sealed partial class ExampleTests
         Assert.DoesNotContain("key", labels.GetValues<string>());
     }
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task Plain_sft_is_measured_and_its_answers_are_scored_against_the_key()
     {
         _folder.Write("a.csv",

@@ -5,7 +5,7 @@ namespace SelfJudge.SystemTests;
 /// <summary>What leaves the house with a taught model.</summary>
 public sealed partial class ExampleTests
 {
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task An_export_answers_as_its_run_does_and_has_neither_examples_nor_paths()
     {
         await Succeed([.. Align("shop"), "--data", _folder.Write("a.csv", Plants[..81]), "--fill", "label", .. Brief,

@@ -26,7 +26,7 @@ public sealed partial class ExampleTests : IAsyncDisposable
         _folder.Dispose();
     }
 
-    [Fact]
+    [SlowFact]
     public async Task A_sheet_is_filled_and_later_sheets_need_no_options()
     {
         var said = await Succeed([.. Fill("shop"), "--system", "Write a label."]);
@@ -77,7 +77,7 @@ public sealed partial class ExampleTests : IAsyncDisposable
     public Task Wrong_input_is_refused_before_there_is_a_run(string message, params string[] options) =>
         Refused(message, [.. Align("new"), "--data", "plants.csv", .. options]);
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task Only_doubtful_rows_get_the_tournament_that_samples_would_give_to_all()
     {
         await Succeed([.. Fill("shop"), "--set", "task.rewrite=false"]);
@@ -109,7 +109,7 @@ public sealed partial class ExampleTests : IAsyncDisposable
         return Refused("too few examples: 4 rows have an answer", Fill("new"));
     }
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task Labels_are_held_to_those_of_the_examples_even_after_an_export()
     {
         string[] labels = ["card", "card lost", "é"];
@@ -126,7 +126,7 @@ public sealed partial class ExampleTests : IAsyncDisposable
         Assert.Contains("your grader's mean score", graded);
     }
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task Results_in_every_format_keep_the_column_in_its_place_and_can_be_fetched_again()
     {
         await Succeed([.. Align("shop"), "--data", "plants.csv", "--fill", "light", "--from", "name,plant", .. Brief]);
@@ -144,7 +144,7 @@ public sealed partial class ExampleTests : IAsyncDisposable
         Assert.StartsWith(Plants[0].Replace(',', '\t'), File.ReadAllText(_folder["a.tsv"]));
     }
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task A_cluster_that_loses_a_host_gives_the_same_weights_and_serves_rows_as_json()
     {
         string[] longer = ["--set", "stages.1.steps=24", "--set", "stages.1.stop_on_drift=false"];

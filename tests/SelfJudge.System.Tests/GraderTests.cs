@@ -32,7 +32,7 @@ public sealed class GraderTests : IDisposable
         Assert.All(SmallRun.Metrics(_folder["run"]), step => Assert.Equal(0, (double)step["rewards/never/mean"]!));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Submit_chooses_by_a_rows_column_and_compare_judges_by_it()
     {
         string[] submit = ["submit", Prompts(4), "--model", TestData.Path("llama"), "--samples", "4", "--max-new-tokens", "3",
@@ -50,7 +50,7 @@ public sealed class GraderTests : IDisposable
         Assert.Equal(["a", "a", "a", "a"], Lines("c.jsonl").SkipLast(1).Select(line => (string)line["winner"]!));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Trouble_with_a_reward_shows_early()
     {
         Assert.Contains("tell the answers apart in 0 of 3 rows", await Succeed("data", "inspect", "--data", Prompts(400), "--model",
@@ -62,7 +62,7 @@ public sealed class GraderTests : IDisposable
         Assert.False(Directory.Exists(_folder["run"]));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task A_run_whose_teacher_scores_nothing_fails()
     {
         _folder.Write("silent.py", "def score(prompts, completions):", "    return [None] * len(completions)");
@@ -83,7 +83,7 @@ public sealed class GraderTests : IDisposable
         Assert.Equal(["a", null], Lines("c.jsonl").SkipLast(1).Select(line => (string?)line["winner"]));
     }
 
-    [Theory(Explicit = true)]
+    [SlowTheory]
     [InlineData("--grader", 1 + 6 * 4 + 4)]
     [InlineData("--teacher", 15)]
     public async Task A_run_whose_grader_died_goes_on_to_the_same_weights_and_asks_for_nothing_again(string option, int requests)
@@ -106,7 +106,7 @@ public sealed class GraderTests : IDisposable
         Assert.False(Directory.Exists(_folder["run"]));
     }
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task Every_method_that_samples_takes_a_grader()
     {
         string[] methods = ["off-policy", "rso", "grpo", "raft", "ppo"];
@@ -120,7 +120,7 @@ public sealed class GraderTests : IDisposable
             .Select(step => (string)step["stage"]!).Distinct());
     }
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task A_cluster_runs_only_the_graders_that_its_operator_registered()
     {
         await using var silo = await Silo.Start(_folder, "--grader", "theirs=regex:e");
@@ -140,7 +140,7 @@ public sealed class GraderTests : IDisposable
         Assert.False(File.Exists(_folder["started"]));
     }
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task A_batch_fails_if_its_grader_scores_no_answer()
     {
         _folder.Write("cats.py", "def score(prompts, completions):", "    return [1 if 'cat' in p else None for p in prompts]");

@@ -12,7 +12,7 @@ public sealed class HostLossTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task Answers_and_judgments_are_the_same_though_a_model_host_dies_under_each()
     {
         var prompts = _folder.Write("prompts.jsonl",
@@ -34,7 +34,7 @@ public sealed class HostLossTests : IDisposable
         await AssertGoesOnWithout(first, redis, compare, "judged.jsonl");
     }
 
-    [Fact(Explicit = true), Trait("Tier", "Release")]
+    [SlowFact, Trait("Tier", "Release")]
     public async Task One_answer_verdict_or_file_of_scores_is_the_same_though_the_model_host_dies_that_is_asked()
     {
         string[] model = ["--model", TestData.Path("llama"), "--template", "plain"];

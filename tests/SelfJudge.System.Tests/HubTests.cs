@@ -6,7 +6,7 @@ namespace SelfJudge.SystemTests;
 
 public sealed class HubTests
 {
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task A_model_of_the_hub_is_trained_on_its_data_and_a_checkpoint_is_named_as_an_adapter()
     {
         using var folder = new TemporaryFolder();

@@ -10,7 +10,7 @@ public sealed class InstructionTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [Fact]
+    [SlowFact]
     public async Task An_evaluation_goes_on_from_its_file_and_its_answers_score_the_same_without_the_model()
     {
         string[] command = ["evaluate", "ifeval", "--questions", Questions(), "--model", TestData.Path("llama"), "--out", "whole"];
@@ -38,7 +38,7 @@ public sealed class InstructionTests : IDisposable
         Assert.False(Directory.Exists(_folder["demo"]));
     }
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task The_demo_on_a_model_goes_on_after_a_kill_and_measures_every_stage()
     {
         string[] command = ["demo", "--model", TestData.Path("llama"), "--quick", "--questions", Questions(), "--out", "demo"];

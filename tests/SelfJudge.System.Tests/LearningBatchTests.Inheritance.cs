@@ -11,7 +11,7 @@ public sealed partial class LearningBatchTests
 
     private static readonly string[] Teacher = ["--teacher", "regex:e", "--labels", "8"];
 
-    [Theory(Explicit = true)]
+    [SlowTheory]
     [InlineData(true)]
     [InlineData(false)]
     public async Task A_line_of_runs_repeats_no_prompt_and_measures_on_none_that_it_learned(bool hasRecords)
@@ -40,7 +40,7 @@ public sealed partial class LearningBatchTests
         }
     }
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task A_short_batch_that_drifts_leaves_the_model_that_it_got()
     {
         await Succeed(SmallRun.Train("run", "--set", "stages.Self-Judge.stop_on_drift=true"));
@@ -55,7 +55,7 @@ public sealed partial class LearningBatchTests
         Assert.Equal(Hashes("run")[Weights], Hashes("next")[Weights]);
     }
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task A_tool_template_survives_training_continuing_and_converting()
     {
         CopyModel("model");
@@ -69,7 +69,7 @@ public sealed partial class LearningBatchTests
             model => Assert.Equal(Hashes("model")[ToolTemplate], Hashes(model).GetValueOrDefault(ToolTemplate)));
     }
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task A_run_finds_the_model_that_has_moved_with_it_and_takes_no_other()
     {
         CopyModel("project/model");
@@ -83,7 +83,7 @@ public sealed partial class LearningBatchTests
         await Refused("put it back", "generate", "Hi", "--model", "moved/runs/one");
     }
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task A_recipe_that_names_no_form_is_judged_by_its_models_probe()
     {
         await Align("run", "--data", Pairs("pairs.jsonl", 20));

@@ -13,7 +13,7 @@ public sealed partial class LearningBatchTests
     // At its usual temperature, the model's samples would all tie, and teach nothing.
     private static readonly string[] Spoiled = ["--learning-rate=5", "--temperature=2"];
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task A_day_that_the_grader_finds_worse_is_not_handed_on_unless_its_user_wants_it()
     {
         await TrainByGrader();
@@ -43,7 +43,7 @@ public sealed partial class LearningBatchTests
         await Refused("only a cluster", Day("monday", "new", "--serve-as", "shop"));
     }
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task The_served_model_follows_the_sound_days_while_requests_flow_and_after_a_restart()
     {
         await TrainByGrader();

@@ -20,7 +20,7 @@ public sealed partial class LearningBatchTests : IAsyncDisposable
         _folder.Dispose();
     }
 
-    [Fact]
+    [SlowFact]
     public async Task A_batch_goes_on_from_the_weights_of_a_run_and_keeps_its_reference_and_judge()
     {
         await Align("run", "--data", Pairs("pairs.jsonl", 20), "--set", "answer_tokens=16");
@@ -57,7 +57,7 @@ public sealed partial class LearningBatchTests : IAsyncDisposable
         Assert.False(Directory.Exists(_folder["monday"]));
     }
 
-    [Theory]
+    [SlowTheory]
     [InlineData("final", "stages.Self-Judge.adapter=null")]
     [InlineData("adapter", "seed=1")]
     public async Task The_papers_frozen_judge_goes_on_without_a_distance(string result, string setting)
@@ -80,7 +80,7 @@ public sealed partial class LearningBatchTests : IAsyncDisposable
         await Succeed("generate", "what is hot ?", "--model", $"tuesday/{result}");
     }
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task After_drift_the_last_sound_model_answers_the_rest()
     {
         // This learning rate ruins the model within a few steps.
@@ -98,7 +98,7 @@ public sealed partial class LearningBatchTests : IAsyncDisposable
         Assert.Equal(Figure("next", "policy/version")[kept - 1], versions[^1]);
     }
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task Batches_wait_for_each_other_and_end_alike_when_a_host_the_coordinator_or_the_console_dies()
     {
         await Align("run", "--data", Pairs("pairs.jsonl", 20), "--set", "stages.Self-Judge.stop_on_drift=false");

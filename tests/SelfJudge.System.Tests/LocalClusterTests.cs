@@ -39,7 +39,7 @@ public sealed class LocalClusterTests : IAsyncDisposable
         Assert.StartsWith(message, ended.Errors, StringComparison.Ordinal);
     }
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task A_run_and_a_batch_outlive_the_death_of_all_silos_and_down_leaves_no_process()
     {
         var up = await Succeed("cluster", "up", "--detach", "--port", "0", "--simulated-speed", "150");
@@ -97,7 +97,7 @@ public sealed class LocalClusterTests : IAsyncDisposable
         Assert.StartsWith("run run is cancelled", await Succeed("cancel", run), StringComparison.Ordinal);
     }
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task A_host_leaves_without_any_prompt_being_graded_twice_and_a_frozen_one_is_replaced()
     {
         await Succeed("cluster", "up", "--silos", "3", "--detach", "--port", "0", "--simulated-speed", "40");
@@ -122,7 +122,7 @@ public sealed class LocalClusterTests : IAsyncDisposable
         Assert.DoesNotContain("Orleans.", log, StringComparison.Ordinal);
     }
 
-    [Fact(Explicit = true), Trait("Tier", "Release")]
+    [SlowFact, Trait("Tier", "Release")]
     public async Task Commands_are_answered_right_after_a_host_is_killed()
     {
         await Succeed("cluster", "up", "--silos", "2", "--detach", "--port", "0");
@@ -135,7 +135,7 @@ public sealed class LocalClusterTests : IAsyncDisposable
         Assert.Contains("coordinator", printed[0], StringComparison.Ordinal);
     }
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task A_command_is_answered_when_the_coordinator_dies_while_it_connects()
     {
         Needs.Linux("/proc");
@@ -152,7 +152,7 @@ public sealed class LocalClusterTests : IAsyncDisposable
         Assert.Contains("healthy", await status, StringComparison.Ordinal);
     }
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task Two_hosts_that_are_added_at_once_get_a_name_each()
     {
         await Succeed("cluster", "up", "--silos", "1", "--detach", "--port", "0");
@@ -160,7 +160,7 @@ public sealed class LocalClusterTests : IAsyncDisposable
         Assert.Equal(["host-1", "host-2"], said.Select(line => line.Split(' ')[0]).Order());
     }
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task With_Redis_the_silos_end_when_their_supervisor_is_killed()
     {
         await using var redis = await Redis.Start(_folder);
@@ -176,7 +176,7 @@ public sealed class LocalClusterTests : IAsyncDisposable
     }
 
     // A process that has ended stays listed until its parent has looked at it.
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task With_access_tokens_only_those_who_may_submit_edit_and_teach()
     {
         string[] roles = ["look", "submit"];

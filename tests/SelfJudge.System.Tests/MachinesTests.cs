@@ -10,7 +10,7 @@ public sealed class MachinesTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task A_console_a_redis_and_two_silos_on_four_machines_are_a_cluster()
     {
         await using var cluster = await MachineCluster.Start(_folder, 4);

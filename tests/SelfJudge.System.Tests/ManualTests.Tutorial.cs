@@ -15,7 +15,7 @@ public sealed partial class ManualTests
     private static string Reader =>
         $"source '{TestData.RepositoryRoot()}/tests/tutorial-reader' '{Model}' '{Samples}'";
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task The_tutorials_commands_print_what_it_shows()
     {
         var shell = new Shell(_folder);
@@ -28,7 +28,7 @@ public sealed partial class ManualTests
         Assert.Contains("P-548", File.ReadAllText(_folder["new-labels.csv"]));
     }
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task The_pages_on_sheets_lead_from_examples_to_a_served_model_that_learns_daily()
     {
         var printed = await new Shell(_folder).Type([Reader, .. SheetPages[..2].SelectMany(Manual.Commands),

@@ -24,7 +24,7 @@ public sealed partial class ManualTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task The_sample_grader_leads_from_a_checkpoint_to_a_merged_model_that_is_compared_on_prompts_it_never_saw()
     {
         await Open().Type([$"cp '{Samples}'/PythonGrader/*.py .",
@@ -35,7 +35,7 @@ public sealed partial class ManualTests : IDisposable
         Assert.True(File.Exists(_folder["merged/model.safetensors"]));
     }
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task The_papers_steps_lead_from_a_checkpoint_to_an_aligned_model_and_its_answers()
     {
         const int Prompts = 20;
@@ -56,7 +56,7 @@ public sealed partial class ManualTests : IDisposable
         Assert.InRange(differences[1], 0, 1e-3);
     }
 
-    [Theory(Explicit = true)]
+    [SlowTheory]
     [MemberData(nameof(HowToPages))]
     public async Task A_how_to_pages_commands_succeed_at_a_small_size(string page)
     {
@@ -73,7 +73,7 @@ public sealed partial class ManualTests : IDisposable
         ]);
     }
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task The_pages_on_clusters_and_batches_lead_to_an_answer_for_every_prompt()
     {
         _folder.Write("prompts.jsonl", Enumerable.Range(1, 5).Select(i => $$"""{"prompt": "Count to {{i}}"}"""));

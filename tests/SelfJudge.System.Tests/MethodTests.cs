@@ -1,4 +1,5 @@
 using SelfJudge.SystemTests.Processes;
+using SelfJudge.Tests.Shared;
 
 namespace SelfJudge.SystemTests;
 
@@ -14,7 +15,7 @@ public sealed class MethodTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task Each_method_improves_its_own_objective()
     {
         const string Optimizer = "optimizer: {beta2: 0.99}, checkpoint_every: 10";

@@ -1,4 +1,5 @@
 using SelfJudge.SystemTests.Processes;
+using SelfJudge.Tests.Shared;
 
 namespace SelfJudge.SystemTests;
 
@@ -14,7 +15,7 @@ public sealed class OutageTests(UninterruptedRun uninterrupted) : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task A_run_loses_nothing_while_its_redis_is_away_and_silos_end_in_order_without_one()
     {
         await using var redis = await Redis.Start(_folder);
@@ -41,7 +42,7 @@ public sealed class OutageTests(UninterruptedRun uninterrupted) : IDisposable
         }
     }
 
-    [Fact(Explicit = true), Trait("Tier", "Release")]
+    [SlowFact, Trait("Tier", "Release")]
     public async Task Silos_say_in_a_sentence_that_their_redis_hangs_and_a_run_loses_nothing()
     {
         await using var redis = await Redis.Start(_folder);
@@ -66,7 +67,7 @@ public sealed class OutageTests(UninterruptedRun uninterrupted) : IDisposable
         }
     }
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task A_run_says_that_it_waits_for_a_host_and_a_silo_ends_when_its_redis_comes_back_empty()
     {
         await using var redis = await Redis.Start(_folder);
@@ -99,7 +100,7 @@ public sealed class OutageTests(UninterruptedRun uninterrupted) : IDisposable
         }
     }
 
-    [Fact(Explicit = true), Trait("Tier", "Release")]
+    [SlowFact, Trait("Tier", "Release")]
     public async Task All_silos_are_replaced_one_after_another_under_a_run()
     {
         await using var redis = await Redis.Start(_folder);

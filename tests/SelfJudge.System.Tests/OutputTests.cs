@@ -26,7 +26,7 @@ public sealed class OutputTests : IDisposable
         Assert.EndsWith("\"\\u202e\"", shown.Output.TrimEnd(), StringComparison.Ordinal);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Recipe_and_schema_are_UTF8_in_a_pipe_whatever_the_language()
     {
         if (OperatingSystem.IsWindows())

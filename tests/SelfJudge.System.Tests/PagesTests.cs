@@ -5,6 +5,7 @@ using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using System.Text.Json.Nodes;
 using SelfJudge.SystemTests.Processes;
+using SelfJudge.Tests.Shared;
 
 namespace SelfJudge.SystemTests;
 
@@ -22,7 +23,7 @@ public sealed class PagesTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task Pages_that_other_machines_reach_are_for_those_who_have_a_token()
     {
         var made = await _folder.Client("certificates", "--out", "tls", "--host", "127.0.0.1");
@@ -51,7 +52,7 @@ public sealed class PagesTests : IDisposable
         Assert.Equal("""{"status":"healthy"}""", await http.GetStringAsync("health"));
     }
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task Runs_are_begun_and_cancelled_by_whose_token_allows_it()
     {
         Directory.CreateDirectory(_folder["runs"]);
@@ -106,7 +107,7 @@ public sealed class PagesTests : IDisposable
         }
     }
 
-    [Fact]
+    [SlowFact]
     public async Task A_strangers_site_cannot_read_pages_by_a_name_of_its_own()
     {
         await using var silo = await Silo.Start(_folder, "--no-model-host");

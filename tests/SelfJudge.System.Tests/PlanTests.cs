@@ -53,7 +53,7 @@ public sealed class PlanTests : IDisposable
         Assert.All(shown.Skip(1), line => Assert.Contains(line, ended.Output));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task On_a_model_and_data_at_hand_it_measures()
     {
         var plan = await Plan("--recipe", Recipe("hh-jsft"), "--model", TestData.Path("llama"), "--data",
@@ -89,7 +89,7 @@ public sealed class PlanTests : IDisposable
         Assert.Single(ended.Errors.TrimEnd().Split('\n'));
     }
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task Every_shipped_recipe_is_valid_and_can_be_planned()
     {
         // What a recipe may leave to its user: a model, of which the configuration is enough, and data.

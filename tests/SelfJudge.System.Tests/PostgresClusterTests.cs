@@ -1,4 +1,5 @@
 using SelfJudge.SystemTests.Processes;
+using SelfJudge.Tests.Shared;
 
 namespace SelfJudge.SystemTests;
 
@@ -9,7 +10,7 @@ public sealed class PostgresClusterTests(UninterruptedRun uninterrupted) : IDisp
 
     public void Dispose() => _folder.Dispose();
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task A_run_whose_model_host_dies_goes_on_by_itself_on_another_to_the_same_end()
     {
         await using var postgres = await Postgres.Start(_folder);

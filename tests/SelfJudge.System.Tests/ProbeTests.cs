@@ -18,7 +18,7 @@ public sealed class ProbeTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [Fact]
+    [SlowFact]
     public async Task Align_hands_over_a_model_whose_probe_follows_it_and_reads_no_other_model()
     {
         Directory.CreateDirectory(_folder["model"]);
@@ -47,7 +47,7 @@ public sealed class ProbeTests : IDisposable
         await Succeed("generate", "Hello", "--model", "merged", "--max-new-tokens", "1");
     }
 
-    [Fact]
+    [SlowFact]
     public async Task With_a_distance_of_0_the_result_is_the_original_model_with_a_judge_of_another_reader()
     {
         var ended = await _folder.Client(["align", "--model", Model, "--data", Pairs(20), "--kl", "0", "--out", "run", .. Small,
@@ -69,7 +69,7 @@ public sealed class ProbeTests : IDisposable
         Assert.False(Directory.Exists(_folder["run"]));
     }
 
-    [Theory(Explicit = true)]
+    [SlowTheory]
     [InlineData(1, false)]
     [InlineData(4, false)]
     [InlineData(2, true)]
@@ -83,7 +83,7 @@ public sealed class ProbeTests : IDisposable
         Assert.True(steps[^15..].Average(step => (double)step["rewards/score"]!) > steps[..3].Max(step => (double)step["rewards/score"]!));
     }
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task A_taught_probe_gives_the_same_bits_after_a_kill_and_on_two_hosts()
     {
         string[] train = ["train", "probe", "--model", Model, "--data", Pairs(30), "--labels", "40", .. Small,
@@ -112,7 +112,7 @@ public sealed class ProbeTests : IDisposable
         Assert.Equal(File.ReadAllLines(_folder["here.jsonl"]), File.ReadAllLines(_folder["there.jsonl"]));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task An_untrained_model_chooses_among_answers_that_keep_a_schema_or_a_stop_text()
     {
         string[] submit = ["submit", Pairs(3), "--model", Model, "--samples", "4", "--judge-form", "probe", "--max-new-tokens", "12"];
@@ -125,7 +125,7 @@ public sealed class ProbeTests : IDisposable
             "--out", "compared.jsonl"));
     }
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task A_quantized_model_is_served_with_a_probe()
     {
         await Succeed("convert", "--model", Model, "--format", "gguf", "--dtype", "q8_0", "--out", "m.gguf");
@@ -140,7 +140,7 @@ public sealed class ProbeTests : IDisposable
         Assert.Contains("grade_first", await reply.Content.ReadAsStringAsync());
     }
 
-    [Fact]
+    [SlowFact]
     public async Task A_reward_models_head_decides_the_bracket_of_a_stage_that_names_it()
     {
         _folder.Write("rm.yaml", "revision: 4", "judge: {templates: [hh-helpful]}", "stages:",
@@ -153,7 +153,7 @@ public sealed class ProbeTests : IDisposable
         Assert.NotNull(step["completions/relevance"]);
     }
 
-    [Theory(Explicit = true), Trait("Tier", "Release")]
+    [SlowTheory, Trait("Tier", "Release")]
     [InlineData(20_000, "the probe")]
     [InlineData(1, "JSFT, which did better than the probe")]
     public async Task With_many_pairs_a_judge_is_taught_too_and_held_out_pairs_decide(int ofProbe, string judge)

@@ -11,7 +11,7 @@ public sealed class QuantizedTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task An_adapter_learns_on_a_quantized_file_as_on_its_dequantized_weights()
     {
         await Succeed("convert", "--model", TestData.Path("llama"), "--format", "gguf", "--dtype", "q8_0", "--out", "small.gguf");

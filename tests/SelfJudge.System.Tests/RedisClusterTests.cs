@@ -10,7 +10,7 @@ public sealed class RedisClusterTests(UninterruptedRun uninterrupted) : IDisposa
 
     public void Dispose() => _folder.Dispose();
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task Silos_go_on_without_the_first_of_them_and_clients_find_the_others()
     {
         await using var redis = await Redis.Start(_folder);
@@ -38,7 +38,7 @@ public sealed class RedisClusterTests(UninterruptedRun uninterrupted) : IDisposa
         Assert.Equal($"no silo answers at redis://{redis.Address}/theirs: none of this cluster is running\n", other.Errors);
     }
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public Task Hosts_share_the_prompts_of_a_run_which_ends_the_same_though_one_of_them_dies() =>
         WhileTwoHostsTrain(async (first, second) =>
         {
@@ -46,7 +46,7 @@ public sealed class RedisClusterTests(UninterruptedRun uninterrupted) : IDisposa
             await second.Kill();
         }, _ => Task.CompletedTask);
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public Task A_silo_whose_device_hangs_ends_and_others_do_its_work() =>
         WhileTwoHostsTrain(async (_, second) =>
         {
@@ -61,7 +61,7 @@ public sealed class RedisClusterTests(UninterruptedRun uninterrupted) : IDisposa
             Assert.Equal(("healthy", "dead"), (hosts["host-1"], hosts["host-2"]));
         });
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task A_run_all_of_whose_silos_died_goes_on_by_itself_when_one_is_there_again()
     {
         await using var redis = await Redis.Start(_folder);
@@ -75,7 +75,7 @@ public sealed class RedisClusterTests(UninterruptedRun uninterrupted) : IDisposa
         AssertInterrupted(first, "host-0");
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Where_no_redis_answers_silo_and_client_say_so_at_once()
     {
         var silo = await ConsoleProcess.Run(Programs.Silo, _folder.Path, "--clustering", "redis", "--redis", "127.0.0.1:1");

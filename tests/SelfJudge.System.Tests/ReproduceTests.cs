@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using SelfJudge.SystemTests.Processes;
+using SelfJudge.Tests.Shared;
 
 namespace SelfJudge.SystemTests;
 
@@ -15,7 +16,7 @@ public sealed class ReproduceTests : IDisposable
     private Task<Ended> Reproduce(params string[] what) =>
         _folder.Client(["reproduce", .. what, "--quick", "--out", Out, "--set", "data.world_pairs=2000"]);
 
-    [Fact(Explicit = true), Trait("Tier", "Release")]
+    [SlowFact, Trait("Tier", "Release")]
     public async Task A_table_is_run_once_and_further_tables_use_what_is_finished()
     {
         var first = await Reproduce("--table", "4", "--seeds", "2");
@@ -56,7 +57,7 @@ public sealed class ReproduceTests : IDisposable
         Assert.Contains("self-judge.yaml", report, StringComparison.Ordinal);
     }
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task Settings_are_tried_on_validation_prompts_and_the_recipes_own_is_marked()
     {
         var ended = await Reproduce("--settings", "dpo-sft", "--seeds", "1");
@@ -88,7 +89,7 @@ public sealed class ReproduceTests : IDisposable
         Assert.False(Directory.Exists(Out));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Two_at_once_do_not_share_a_folder()
     {
         Directory.CreateDirectory(Out);

@@ -1,4 +1,5 @@
 using SelfJudge.SystemTests.Processes;
+using SelfJudge.Tests.Shared;
 
 namespace SelfJudge.SystemTests;
 
@@ -22,7 +23,7 @@ public sealed class ResumeTests(UninterruptedRun uninterrupted) : IDisposable
             StringComparison.Ordinal);
     }
 
-    [Theory(Explicit = true)]
+    [SlowTheory]
     [InlineData("JSFT", 4)]
     [InlineData("Self-Judge", SmallRun.JsftSteps + 3)]
     public async Task A_run_killed_in_a_stage_ends_as_if_nothing_had_happened(string stage, int step)
@@ -36,7 +37,7 @@ public sealed class ResumeTests(UninterruptedRun uninterrupted) : IDisposable
         await SmallRun.AssertSame(expected, Run);
     }
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task A_run_killed_again_and_again_ends_as_if_nothing_had_happened()
     {
         var expected = await uninterrupted.Folder;
@@ -53,7 +54,7 @@ public sealed class ResumeTests(UninterruptedRun uninterrupted) : IDisposable
         Assert.Empty(Directory.GetFileSystemEntries(Run, ".writing-*", SearchOption.AllDirectories));
     }
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task A_damaged_newest_checkpoint_is_named_and_the_one_before_it_is_as_good()
     {
         var expected = await uninterrupted.Folder;
@@ -66,7 +67,7 @@ public sealed class ResumeTests(UninterruptedRun uninterrupted) : IDisposable
         await SmallRun.AssertSame(expected, Run);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Where_every_checkpoint_is_damaged_there_is_one_error_that_names_each()
     {
         await KillAt(SmallRun.Train(Run), () => SmallRun.NewestCheckpoint(Run) >= 3, "checkpoint 3");

@@ -10,7 +10,7 @@ public sealed class RunFoldersTests(UninterruptedRun uninterrupted) : IDisposabl
 
     public void Dispose() => _folder.Dispose();
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task Two_runs_of_one_name_in_two_places_are_two_to_a_cluster()
     {
         await using var silo = await Silo.Start(_folder);
@@ -88,7 +88,7 @@ public sealed class RunFoldersTests(UninterruptedRun uninterrupted) : IDisposabl
         Assert.Equal(["recipe.yaml"], Directory.GetFileSystemEntries(_folder.Path).Select(Path.GetFileName));
     }
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task The_second_of_two_starts_in_one_folder_is_told_which_process_has_it_from_the_first_moment_on()
     {
         var run = _folder["run"];

@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using SelfJudge.SystemTests.Processes;
+using SelfJudge.Tests.Shared;
 
 namespace SelfJudge.SystemTests;
 
@@ -11,7 +12,7 @@ public sealed class RunsCommandTests(UninterruptedRun uninterrupted) : IDisposab
 
     public void Dispose() => _folder.Dispose();
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task A_run_is_shown_watched_and_cancelled_by_other_processes_and_gone_on_with()
     {
         const int Steps = 200; // enough that five consoles have started and ended meanwhile, however busy the machine
@@ -55,7 +56,7 @@ public sealed class RunsCommandTests(UninterruptedRun uninterrupted) : IDisposab
         Assert.Matches($"one +smoke +completed +Self-Judge +{Steps}/{Steps}", (await Succeed("runs")).Output);
     }
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task Ctrl_C_waits_for_the_end_of_a_long_step()
     {
         if (OperatingSystem.IsWindows())
@@ -73,7 +74,7 @@ public sealed class RunsCommandTests(UninterruptedRun uninterrupted) : IDisposab
         Assert.Equal(Enumerable.Range(1, step), SmallRun.Metrics(Run).Select(r => (int)r["run_step"]!));
     }
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task Who_follows_a_run_whose_process_is_killed_is_told()
     {
         await using var running = _folder.StartClient(SmallRun.Train("runs/one", [.. SmallRun.Set("stages.JSFT.steps=2000")]));

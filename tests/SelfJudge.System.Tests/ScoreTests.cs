@@ -14,7 +14,7 @@ public sealed class ScoreTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [Fact]
+    [SlowFact]
     public async Task Rows_of_ids_are_scored_by_an_adapter_on_random_weights()
     {
         var recipe = _folder.Write("random.yaml", "data: {world_pairs: 200}",
@@ -44,7 +44,7 @@ public sealed class ScoreTests : IDisposable
         Assert.Contains("holds no tokenizer", text.Errors);
     }
 
-    [Theory(Explicit = true), Trait("Tier", "Release")]
+    [SlowTheory, Trait("Tier", "Release")]
     [InlineData("llama", HhRows.Own)]
     [InlineData("shared/stories260k", HhRows.Published)]
     public async Task Twenty_rows_of_hh_have_the_log_probabilities_of_a_direct_computation(string checkpoint, string data)
@@ -87,7 +87,7 @@ public sealed class ScoreTests : IDisposable
             lines[20].ToJsonString());
     }
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task A_merged_adapter_scores_as_it_does_beside_its_base()
     {
         var model = TestData.Path("llama");

@@ -25,7 +25,7 @@ public sealed class ServeTests : IDisposable
         _folder.Dispose();
     }
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task A_served_model_answers_as_generate_does_and_its_trace_reaches_the_device()
     {
         const string Trace = "0123456789abcdef0123456789abcdef";
@@ -71,7 +71,7 @@ public sealed class ServeTests : IDisposable
     public async Task A_wrong_option_is_refused_before_a_silo_starts(string option, string value, string message) =>
         Assert.Contains(message, (await _folder.Client(["serve", .. _model, option, value])).Errors);
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task Curl_and_the_clients_from_npm_are_answered()
     {
         await using var server = Serve(["KEY=sesame"], "--api-key-env", "KEY");
@@ -90,7 +90,7 @@ public sealed class ServeTests : IDisposable
         await Run("node", "tools.mjs", await AddressOf(calling));
     }
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task The_python_client_finds_its_types_in_every_answer()
     {
         Assert.SkipUnless((await ConsoleProcess.Run("sh", _folder.Path, ["-c", "command -v micromamba"])).ExitCode == 0,
@@ -102,7 +102,7 @@ public sealed class ServeTests : IDisposable
             await AddressOf(server));
     }
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task A_silo_serves_with_the_hosts_that_join_and_no_request_is_lost_when_one_dies()
     {
         await using var redis = await Redis.Start(_folder);

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using SelfJudge.SystemTests.Processes;
+using SelfJudge.Tests.Shared;
 
 namespace SelfJudge.SystemTests;
 
@@ -20,7 +21,7 @@ public sealed class SiloProgramTests : IDisposable
         Assert.Single(help.Split('\n'), line => line == "  --verbose");
     }
 
-    [Theory(Explicit = true)]
+    [SlowTheory]
     [InlineData(3)]
     [InlineData(0, "--supervised")]
     public async Task Being_stopped_before_it_has_joined_is_no_error(int exitCode, params string[] options)

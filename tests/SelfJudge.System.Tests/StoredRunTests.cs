@@ -11,7 +11,7 @@ public sealed class StoredRunTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     // Format 0 was computed by other kernels, and with another number of workers than two, gradients are added in another order.
-    [Theory]
+    [SlowTheory]
     [InlineData("format-0", 1e-4)]
     [InlineData("format-1", 1e-6)]
     [InlineData("version-0.2.0", 1e-6)]
@@ -45,7 +45,7 @@ public sealed class StoredRunTests : IDisposable
         Assert.Contains("judge: ./merged", (await Succeed("recipes", "validate", "smoke", "--set", "evaluation.judge=merged")).Output);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task A_recipe_as_the_first_release_wrote_it_trains_beside_its_log()
     {
         Directory.CreateDirectory(_folder["run"]);

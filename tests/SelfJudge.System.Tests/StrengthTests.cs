@@ -30,7 +30,7 @@ public sealed class StrengthTests : IDisposable
         Assert.Equal(await Merged("c", Model), await Merged("d", Adapter(8), "--merge", "--strength", "0"));
     }
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task Answers_follow_the_strength_and_a_file_never_mixes_two()
     {
         _folder.Write("prompts.txt", "where does the dog live ?", "tell a story", "what is hot ?");

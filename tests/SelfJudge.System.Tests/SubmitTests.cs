@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using SelfJudge.SystemTests.Processes;
+using SelfJudge.Tests.Shared;
 
 namespace SelfJudge.SystemTests;
 
@@ -47,7 +48,7 @@ public sealed class SubmitTests(UninterruptedRun uninterrupted) : IDisposable
         }
     }
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task A_submission_that_was_killed_goes_on_where_it_stopped()
     {
         const int Count = 400;
@@ -71,7 +72,7 @@ public sealed class SubmitTests(UninterruptedRun uninterrupted) : IDisposable
         Assert.Equal(Enumerable.Range(0, Count).Select(Question), lines.Select(l => (string)l["prompt"]![0]!["content"]!));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task A_torn_last_line_is_cut_off_and_made_again()
     {
         await Submit(6, samples: 2);
@@ -90,7 +91,7 @@ public sealed class SubmitTests(UninterruptedRun uninterrupted) : IDisposable
             StringComparison.Ordinal);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task The_file_of_another_submission_is_refused()
     {
         await Submit(2, samples: 2);
@@ -106,7 +107,7 @@ public sealed class SubmitTests(UninterruptedRun uninterrupted) : IDisposable
         Assert.StartsWith($"{Answers}:1: not a result of 'submit': ", ended.Errors, StringComparison.Ordinal);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task A_judge_template_of_a_file_judges_as_the_built_in_one_of_the_same_words()
     {
         await Submit(1, samples: 2);
@@ -129,7 +130,7 @@ public sealed class SubmitTests(UninterruptedRun uninterrupted) : IDisposable
             + $"but occurs 0 times\n"), (wrong.ExitCode, wrong.Errors));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task One_sample_is_its_own_winner()
     {
         var ended = await Submit(2, samples: 1);

@@ -15,7 +15,7 @@ public sealed class TerminationTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [Theory(Explicit = true)]
+    [SlowTheory]
     [InlineData(false, 130)]
     [InlineData(true, 143)]
     public async Task A_second_signal_ends_a_run_at_once_in_a_step_of_minutes_and_what_is_on_disk_stays(bool isTerminate, int exitCode)
@@ -34,7 +34,7 @@ public sealed class TerminationTests : IDisposable
         Assert.StartsWith("run run: stopped, ", shown.Output, StringComparison.Ordinal);
     }
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task A_closed_terminal_ends_a_run_in_order_however_often_that_is_said()
     {
         SkipWithoutSignals();
@@ -51,7 +51,7 @@ public sealed class TerminationTests : IDisposable
         Assert.Equal(Enumerable.Range(1, step), SmallRun.Metrics(Run).Select(r => (int)r["run_step"]!));
     }
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task A_run_under_nohup_outlives_its_terminal()
     {
         SkipWithoutSignals();
@@ -64,7 +64,7 @@ public sealed class TerminationTests : IDisposable
         Assert.Equal(SmallRun.Steps, SmallRun.Metrics(Run).Count);
     }
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task A_silo_ends_in_order_when_its_terminal_is_closed_and_at_once_when_it_is_told_twice()
     {
         SkipWithoutSignals();
@@ -78,7 +78,7 @@ public sealed class TerminationTests : IDisposable
         await AssertEndsAtOnce(silo.Process, silo.Process.Terminate, 143);
     }
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task Ctrl_C_ends_a_dialogue_that_waits_for_its_user()
     {
         SkipWithoutSignals();
@@ -91,7 +91,7 @@ public sealed class TerminationTests : IDisposable
         Assert.True(ended.ExitCode == 3, ended.ToString());
     }
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task Ctrl_C_in_a_command_that_leaves_nothing_behind_is_no_error()
     {
         SkipWithoutSignals();

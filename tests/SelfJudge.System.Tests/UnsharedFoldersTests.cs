@@ -10,7 +10,7 @@ public sealed class UnsharedFoldersTests(UninterruptedRun uninterrupted) : IDisp
 
     public void Dispose() => _folder.Dispose();
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task A_host_that_sees_neither_the_run_nor_its_models_takes_part_and_the_run_ends_the_same()
     {
         // The model that it starts from, and that judges, is in the folder of another run.
@@ -32,7 +32,7 @@ public sealed class UnsharedFoldersTests(UninterruptedRun uninterrupted) : IDisp
             Assert.Equal(["other", "seeing"], hosts[part]["sampled"]!.AsArray().Select(h => (string)h!).Order());
     }
 
-    [Theory(Explicit = true)]
+    [SlowTheory]
     [InlineData(false)]
     [InlineData(true)]
     public async Task A_run_whose_silo_died_waits_for_one_that_sees_its_folder_or_is_cancelled(bool isCancelled)
@@ -64,7 +64,7 @@ public sealed class UnsharedFoldersTests(UninterruptedRun uninterrupted) : IDisp
         await SmallRun.AssertSame(await uninterrupted.Folder, Run);
     }
 
-    [Fact(Explicit = true), Trait("Tier", "Release")]
+    [SlowFact, Trait("Tier", "Release")]
     public async Task A_run_is_made_where_its_data_are_seen_and_goes_on_there_when_that_silo_dies()
     {
         var data = Directory.CreateDirectory(_folder["data"]).FullName;
@@ -91,7 +91,7 @@ public sealed class UnsharedFoldersTests(UninterruptedRun uninterrupted) : IDisp
             ["trained"]!.AsArray().Select(h => (string)h!));
     }
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task A_host_that_does_not_see_a_console_s_model_gets_it_from_there()
     {
         var model = Directory.CreateDirectory(_folder["model"]).FullName;

@@ -1,4 +1,5 @@
 using SelfJudge.SystemTests.Processes;
+using SelfJudge.Tests.Shared;
 
 namespace SelfJudge.SystemTests;
 
@@ -9,7 +10,7 @@ public sealed class VectorWidthTests(UninterruptedRun uninterrupted) : IDisposab
 
     public void Dispose() => _folder.Dispose();
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task A_run_on_vectors_of_256_bits_ends_with_the_same_bits()
     {
         // The runtime's vectors and LibTorch's.

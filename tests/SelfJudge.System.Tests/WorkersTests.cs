@@ -1,4 +1,5 @@
 using SelfJudge.SystemTests.Processes;
+using SelfJudge.Tests.Shared;
 
 namespace SelfJudge.SystemTests;
 
@@ -8,7 +9,7 @@ public sealed class WorkersTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task A_run_of_revision_3_ends_with_the_same_weights_for_any_number_of_workers()
     {
         await File.WriteAllTextAsync(_folder["recipe.yaml"], """

@@ -12,6 +12,8 @@ internal static class TestData
 
     private static string ThirdParty => Environment.GetEnvironmentVariable("SELFJUDGE_TEST_DATA") ?? "../shared/data";
 
+    public static bool HasThirdParty => Directory.Exists(System.IO.Path.Combine(RepositoryRoot(), ThirdParty));
+
     /// <summary>The path of a file or folder. Skips the calling test where third parties' is absent.</summary>
     public static string Path(string relative)
     {

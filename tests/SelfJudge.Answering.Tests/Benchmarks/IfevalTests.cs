@@ -52,7 +52,7 @@ public sealed class IfevalTests : IDisposable
     }
 
     // IFEval's own checks, as lm-eval 0.4.13 has them. docs/reference/tested.md explains each difference.
-    [Fact]
+    [Fact, ThirdPartyData]
     public void The_verdicts_on_published_answers_are_those_of_the_reference_but_for_six()
     {
         var questions = Ifeval.ReadQuestions(TestData.Path("shared/ifeval/input_data.jsonl"));

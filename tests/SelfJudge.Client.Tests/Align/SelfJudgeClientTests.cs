@@ -30,7 +30,7 @@ public sealed class SelfJudgeClientTests : IDisposable, IProgress<RunUpdate>
 
     void IProgress<RunUpdate>.Report(RunUpdate value) => _updates.Enqueue(value);
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task A_program_gets_the_consoles_weights_and_a_batchs_answers_in_silence()
     {
         string[] command = ["align", "--model", Graded.Model, "--prompts", Graded.Prompts!, "--kl", "2.5",

@@ -2,6 +2,7 @@ using SelfJudge.Answering.Answers;
 using SelfJudge.Answering.Benchmarks;
 using SelfJudge.Client.Demo.Exercises;
 using SelfJudge.Preferences.Sampling;
+using SelfJudge.Tests.Shared;
 
 namespace SelfJudge.Client.Tests.Demo;
 
@@ -20,7 +21,7 @@ public sealed class CheckedSamplesTests
         Assert.Equal(0.5, new InstructionScore([NoComma, NoComma], [NoComma.Prompt, "Tea."]).Echoing.Mean);
     }
 
-    [Fact(Explicit = true), Trait("Tier", "Release")]
+    [SlowFact, Trait("Tier", "Release")]
     public void Edits_that_keep_sentences_whole_put_no_word_in_the_place_of_another()
     {
         static int Broken(bool keepsSentences)

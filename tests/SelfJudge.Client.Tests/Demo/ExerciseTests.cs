@@ -3,6 +3,7 @@ using SelfJudge.Answering.Answers;
 using SelfJudge.Answering.Benchmarks;
 using SelfJudge.Client.Demo.Exercises;
 using SelfJudge.Preferences.Sampling;
+using SelfJudge.Tests.Shared;
 
 namespace SelfJudge.Client.Tests.Demo;
 
@@ -13,7 +14,7 @@ public sealed class ExerciseTests
     private static ExerciseMaker Maker(ExerciseSplit split) => new(EverydayRequests.Of(split, 20, 1).Select((d, i) =>
         d with { Text = string.Join(' ', OrdinaryText.Paragraphs.Skip(i % 5).Take(4)) }), split);
 
-    [Fact]
+    [SlowFact]
     public void Exercises_have_all_kinds_but_those_held_out_and_the_chosen_version_keeps_them()
     {
         var exercises = Maker(ExerciseSplit.Train).Make(1000, 1);
@@ -52,7 +53,7 @@ public sealed class ExerciseTests
         Maker(ExerciseSplit.Train).Make(500, 1),
         e => e.Rejected == $"\"{e.Chosen}\"" && e.Question.Instructions.All(i => i.Kind != "startend:quotation"));
 
-    [Fact(Explicit = true), Trait("Tier", "Release")]
+    [SlowFact, Trait("Tier", "Release")]
     public void No_pattern_is_left_in_a_prompt() =>
         Assert.All(Maker(ExerciseSplit.Test).Make(2000, 1), e => Assert.DoesNotMatch("[|@]", e.Question.Prompt));
 

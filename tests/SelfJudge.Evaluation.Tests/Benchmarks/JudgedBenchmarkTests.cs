@@ -8,7 +8,7 @@ namespace SelfJudge.Evaluation.Tests.Benchmarks;
 
 public sealed class JudgedBenchmarkTests
 {
-    [Theory]
+    [Theory, ThirdPartyData]
     [InlineData("alpaca-7b", 19.610602)]
     [InlineData("phi-2", 4.316258)]
     public void Published_annotations_give_the_figures_of_alpaca_eval(string model, double converged)
@@ -59,7 +59,7 @@ public sealed class JudgedBenchmarkTests
         Assert.Contains("other.csv:2:", Assert.Throws<DataException>(() => GamedRow.Read(folder.In("other.csv"))).Message);
     }
 
-    [Fact]
+    [Fact, ThirdPartyData]
     public void Published_judgments_give_the_figures_of_FastChat_and_their_texts_give_their_scores()
     {
         var benchmark = new MtBench { Files = { ["--questions"] = TestData.Path("shared/fastchat/mt_bench/question.jsonl") } };

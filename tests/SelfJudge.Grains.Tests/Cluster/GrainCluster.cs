@@ -1,4 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
+using Orleans.Serialization.Configuration;
 using Orleans.Storage;
 using Orleans.Streams;
 using Orleans.TestingHost;
@@ -16,6 +17,8 @@ namespace SelfJudge.Grains.Tests.Cluster;
 /// <summary>An Orleans cluster in this process, each of its silos with a fake model host or none.</summary>
 internal sealed class GrainCluster : IAsyncDisposable
 {
+    private static int _started;
+
     private readonly InProcessTestCluster _cluster;
 
     private GrainCluster(InProcessTestCluster cluster, GrainCalls calls, Recorder<TripletBatch> streamed, FakeModelHost host) =>
@@ -42,6 +45,10 @@ internal sealed class GrainCluster : IAsyncDisposable
     {
         var (calls, streamed) = (new GrainCalls(), new Recorder<TripletBatch>());
         var builder = new InProcessTestClusterBuilder((short)hosts.Count);
+        // Checking that every call can be serialized takes a third of a start, and has the same result each time.
+        var isFirst = Interlocked.Increment(ref _started) == 1;
+        builder.ConfigureHost(host =>
+            host.Services.Configure<TypeManifestOptions>(types => types.EnableConfigurationAnalysis = isFirst));
         var silos = 0;
         builder.ConfigureSilo((_, silo) =>
         {

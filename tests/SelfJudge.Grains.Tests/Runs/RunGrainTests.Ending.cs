@@ -25,7 +25,7 @@ public sealed partial class RunGrainTests
         Assert.Matches(@"scored both answers in only \d+ of 20 rows", task.Conclusion);
     }
 
-    [Theory, InlineData(20, true), InlineData(25, false)]
+    [SlowTheory, InlineData(20, true), InlineData(25, false)]
     public async Task A_task_with_fewer_than_five_held_out_examples_warns(int examples, bool warns)
     {
         await using var cluster = await GrainCluster.Start();

@@ -96,7 +96,7 @@ public sealed partial class RunGrainTests
         Assert.Contains("<h2>Sampled triplets</h2>", report);
     }
 
-    [Theory]
+    [SlowTheory]
     [InlineData(PriorModel.Policy)]
     [InlineData(PriorModel.Reference)]
     public async Task Likelihood_counts_in_training_and_in_the_tournaments_of_the_evaluation(PriorModel of)
@@ -134,7 +134,7 @@ public sealed partial class RunGrainTests
         Assert.All(result.SampledTriplets, t => Assert.True(t.Prior > 0));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task A_judge_that_always_says_A_gives_one_half_to_every_policy()
     {
         await using var cluster = await GrainCluster.Start();

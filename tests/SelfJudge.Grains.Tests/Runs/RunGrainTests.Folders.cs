@@ -52,7 +52,7 @@ public sealed partial class RunGrainTests
         Assert.Single(Directory.GetFileSystemEntries(_folder.In("run")));
     }
 
-    [Theory]
+    [SlowTheory]
     [InlineData("stages.json", "")]
     [InlineData("stages.json", "[null]")]
     [InlineData("stages.json", "null")]

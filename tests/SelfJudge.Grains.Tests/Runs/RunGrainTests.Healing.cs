@@ -43,7 +43,7 @@ public sealed partial class RunGrainTests
         Assert.Empty(await cluster.Grains.GetGrain<IRunningRunsGrain>(0).List());
     }
 
-    [Theory(Explicit = true)]
+    [SlowTheory]
     [InlineData(true)]
     [InlineData(false)]
     public async Task The_evaluation_goes_on_by_itself_where_a_model_host_is_gone_or_back_without_its_models(bool isBack)
@@ -67,7 +67,7 @@ public sealed partial class RunGrainTests
     }
 
     /// <summary>As while a cluster's silos are replaced one after another; what interrupts it without them is its own fault.</summary>
-    [Theory(Explicit = true), Trait("Tier", "Release")]
+    [SlowTheory, Trait("Tier", "Release")]
     [InlineData(TestSilos.Silo, RunState.Completed)]
     [InlineData(null, RunState.Failed)]
     public async Task An_evaluation_that_is_interrupted_for_minutes_goes_on_as_long_as_silos_leave(string? leaving, RunState end)
@@ -90,7 +90,7 @@ public sealed partial class RunGrainTests
         Assert.Equal(end, (await Complete(cluster, "run", recipe)).State);
     }
 
-    [Theory]
+    [SlowTheory]
     [InlineData(typeof(SiloUnavailableException))]
     [InlineData(typeof(InvalidDataException))] // a failure of that activation alone is not the run's
     public async Task A_run_whose_state_another_activation_has_written_goes_on_where_it_is_asked_for_next(Type failure)
@@ -116,7 +116,7 @@ public sealed partial class RunGrainTests
         Assert.Equal(cluster.Host.WeightsOf("whole/Self-Judge"), cluster.Host.WeightsOf("run/Self-Judge"));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task A_run_whose_trainer_may_write_no_more_opens_its_stage_again()
     {
         await using var cluster = await GrainCluster.Start([new FakeModelHost()], runs: new RunGrainOptions { GoesOnByItself = true });
@@ -231,7 +231,7 @@ public sealed partial class RunGrainTests
         Assert.Equal((true, false), (execution.IsAbandoned, execution.IsCancelRequested));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task A_step_does_not_wait_for_prompts_that_went_with_their_silo()
     {
         var silos = new TestSilos();

@@ -11,7 +11,7 @@ namespace SelfJudge.Grains.Tests.Runs;
 
 public sealed partial class RunGrainTests
 {
-    [Theory, InlineData(6, 40), InlineData(7, 639)]
+    [SlowTheory, InlineData(6, 40), InlineData(7, 639)]
     public async Task A_line_that_sinks_slowly_is_held_to_its_best_run_from_revision_7_on(int revision, int prompts)
     {
         await using var cluster = await GrainCluster.Start([new FakeModelHost()],

@@ -15,7 +15,7 @@ public sealed partial class RunGrainTests
 
     private static readonly LongCallOptions Impatient = new() { Period = TimeSpan.FromMilliseconds(100), MissedSigns = 25 };
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task Triplets_of_more_than_a_mebibyte_reach_the_trainer()
     {
         await using var cluster = await GrainCluster.Start([new FakeModelHost { Length = _ => 768 }],
@@ -45,7 +45,7 @@ public sealed partial class RunGrainTests
         Assert.Null((await ending).Phase);
     }
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task Samples_may_take_longer_than_any_silence_and_than_the_trainer_waits()
     {
         var (time, gate) = (new FakeTimeProvider(), new Gate());

@@ -14,7 +14,7 @@ public sealed partial class RunGrainTests
 {
     private static readonly RunGrainOptions Lasting = new() { GoesOnByItself = true };
 
-    [Fact]
+    [SlowFact]
     public async Task No_verdict_is_paid_for_twice_whichever_host_sampled_or_in_the_evaluation()
     {
         await using var server = await ChatServer.PreferringLonger();

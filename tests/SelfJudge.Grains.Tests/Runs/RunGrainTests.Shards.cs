@@ -58,7 +58,7 @@ public sealed partial class RunGrainTests
         Assert.All(hosts, h => Assert.Empty(h.Status.Models));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task The_others_do_the_work_of_a_host_that_cannot_take_part()
     {
         FakeModelHost[] hosts = [new("first"), new("second")];
@@ -70,7 +70,7 @@ public sealed partial class RunGrainTests
         Assert.Equal(Trained(hosts, "whole"), Trained(hosts, "run"));
     }
 
-    [Theory]
+    [SlowTheory]
     [InlineData(StageMethod.SelfJudge)]
     [InlineData(StageMethod.OffPolicy)] // the others have had no use for the policy before
     public async Task A_steps_gradient_is_computed_by_all_hosts_and_the_run_ends_the_same(StageMethod method)

@@ -138,7 +138,7 @@ public sealed partial class RunGrainTests : IDisposable
         Assert.Equal((RunState.Failed, "model host fake has no model 'run/Self-Judge'; load it first"), (failed.State, failed.Message));
     }
 
-    [Theory]
+    [SlowTheory]
     [InlineData(true)]
     [InlineData(false)]
     public async Task A_prompt_that_fails_ends_the_run_with_its_own_error_while_the_others_of_its_batch_wait(bool atFirst)

@@ -63,7 +63,7 @@ public sealed class BatchGrainTests : IDisposable
         Assert.Null(await store.Read(done.Input.Id, 0));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task A_batch_fails_rather_than_go_on_with_another_model_and_may_name_none_outside_the_roots()
     {
         await using var silo = await Start(hasHost: false, new CallersRoots(_folder.In("runs"), Model));

@@ -8,7 +8,7 @@ namespace SelfJudge.Hosting.Tests.Batches;
 
 public sealed partial class ResultSourceTests
 {
-    [Fact]
+    [SlowFact]
     public async Task A_reviewers_text_is_taught_by_a_batch_and_comes_back_from_later_runs_and_when_served()
     {
         const string Mine = "A tall rose.";

@@ -11,7 +11,7 @@ public sealed class ServingLimitsTests
 {
     private const string Route = "completions", Short = """{"model": "llama", "prompt": "a", "max_tokens": 1}""";
 
-    [Theory]
+    [SlowTheory]
     [InlineData(true)]
     [InlineData(false)]
     public async Task A_full_server_refuses_and_a_client_that_leaves_frees_its_place_and_the_model(bool stream)
@@ -38,7 +38,7 @@ public sealed class ServingLimitsTests
         Assert.Matches("gen_ai_server_request_duration_seconds_count{.*error_type=\"aborted\"", await silo.Http.GetStringAsync("/metrics"));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task A_request_that_takes_too_long_is_given_up_also_in_the_middle_of_a_stream()
     {
         await using var silo = await Slow(new ServeOptions([ServingSilo.Llama]) { RequestTimeout = TimeSpan.FromSeconds(3) });

@@ -8,6 +8,7 @@ using Orleans.Messaging;
 using SelfJudge.Grains.Training;
 using SelfJudge.Hosting.Clustering;
 using SelfJudge.Runs.Reviews;
+using SelfJudge.Tests.Shared;
 using StackExchange.Redis;
 
 namespace SelfJudge.Hosting.Tests.Stores;
@@ -23,7 +24,7 @@ public sealed class ProviderContractTests : IAsyncDisposable
     public ValueTask DisposeAsync() => _store.DisposeAsync();
 
     // Redis and SQLite have Orleans' own storage.
-    [Theory(Explicit = true), InlineData("redis"), InlineData("postgres"), InlineData("sqlite")]
+    [SlowTheory, InlineData("redis"), InlineData("postgres"), InlineData("sqlite")]
     public async Task A_storage_refuses_the_later_of_two_writers_and_keeps_clusters_apart(string kind)
     {
         await _store.Start(kind);
@@ -32,7 +33,7 @@ public sealed class ProviderContractTests : IAsyncDisposable
         await GrainStates.AssertKept(StoreOfSilo.StorageOf(await _store.Silo("theirs")));
     }
 
-    [Theory(Explicit = true), InlineData("redis"), InlineData("postgres"), InlineData("sqlite")]
+    [SlowTheory, InlineData("redis"), InlineData("postgres"), InlineData("sqlite")]
     public async Task A_review_keeps_the_first_of_two_edits_until_its_batch_is_removed(string kind)
     {
         await _store.Start(kind);
@@ -50,7 +51,7 @@ public sealed class ProviderContractTests : IAsyncDisposable
         Assert.Null(await stored.Read("edits-0", 0));
     }
 
-    [Theory(Explicit = true), InlineData("redis", Ours), InlineData("redis", OfOrleans), InlineData("postgres", Ours)]
+    [SlowTheory, InlineData("redis", Ours), InlineData("redis", OfOrleans), InlineData("postgres", Ours)]
     public async Task A_directory_keeps_a_grain_in_one_place(string kind, string provider)
     {
         await _store.Start(kind);
@@ -69,7 +70,7 @@ public sealed class ProviderContractTests : IAsyncDisposable
         Assert.Null(await directory.Lookup(Grain));
     }
 
-    [Theory(Explicit = true), InlineData("redis"), InlineData("postgres")]
+    [SlowTheory, InlineData("redis"), InlineData("postgres")]
     public async Task Our_directories_drop_a_dead_silos_grains_and_outlast_a_failure_to(string kind)
     {
         await _store.Start(kind);
@@ -91,7 +92,7 @@ public sealed class ProviderContractTests : IAsyncDisposable
             ?? _store.Postgres!.Send($"ALTER TABLE selfjudge.{table}");
     }
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task A_full_Redis_still_activates_grains_and_deletes_states()
     {
         await _store.Start("redis");
@@ -110,7 +111,7 @@ public sealed class ProviderContractTests : IAsyncDisposable
         Assert.Empty(await _store.Redis.Send("keys", "ours/state/*"));
     }
 
-    [Theory(Explicit = true), InlineData("redis"), InlineData("postgres")]
+    [SlowTheory, InlineData("redis"), InlineData("postgres")]
     public async Task Our_gateway_list_waits_for_the_first_silo_and_then_is_that_of_Orleans(string kind)
     {
         await _store.Start(kind);
@@ -126,7 +127,7 @@ public sealed class ProviderContractTests : IAsyncDisposable
     }
 
     // In Redis all is Orleans'. In PostgreSQL the queries are ours.
-    [Theory(Explicit = true), InlineData("redis"), InlineData("postgres")]
+    [SlowTheory, InlineData("redis"), InlineData("postgres")]
     public async Task A_membership_takes_only_its_next_version_and_keeps_a_silo_that_was_just_voted_dead(string kind)
     {
         await _store.Start(kind);
@@ -154,7 +155,7 @@ public sealed class ProviderContractTests : IAsyncDisposable
         Assert.Empty((await table.ReadAllAsync()).Members);
     }
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task PostgreSQL_forgets_every_old_silo_that_is_not_active()
     {
         await _store.Start("postgres");
@@ -174,7 +175,7 @@ public sealed class ProviderContractTests : IAsyncDisposable
         Assert.Equal(SiloStatus.Active, Assert.Single((await table.ReadAllAsync()).Members).Item1.Status);
     }
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task PostgreSQL_takes_a_role_that_may_not_replace_an_earlier_cleanup()
     {
         await _store.Start("postgres");
@@ -191,7 +192,7 @@ public sealed class ProviderContractTests : IAsyncDisposable
         await Assert.ThrowsAsync<IOException>(() => MembershipQueries.Install(guest, CancellationToken.None));
     }
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task PostgreSQL_gives_its_gateways_after_a_failed_read_of_the_queries()
     {
         await _store.Start("postgres");

@@ -7,6 +7,7 @@ using SelfJudge.Answering.Models;
 using SelfJudge.Grains.Runs;
 using SelfJudge.Grains.Training;
 using SelfJudge.Hosting.Clustering;
+using SelfJudge.Tests.Shared;
 
 namespace SelfJudge.Hosting.Tests.Stores;
 
@@ -20,7 +21,7 @@ public sealed class RefusedWriterTests : IAsyncDisposable
 
     public ValueTask DisposeAsync() => _store.DisposeAsync();
 
-    [Theory(Explicit = true), InlineData("redis"), InlineData("postgres"), InlineData("sqlite")]
+    [SlowTheory, InlineData("redis"), InlineData("postgres"), InlineData("sqlite")]
     public async Task A_refused_activation_never_writes_again_and_a_lost_reply_is_no_refusal(string kind)
     {
         await _store.Start(kind);

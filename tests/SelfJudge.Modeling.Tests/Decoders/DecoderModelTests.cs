@@ -92,7 +92,7 @@ public sealed class DecoderModelTests : IDisposable
         Assert.Equal(512 * 0.2 * 0.2, Ops.ToArray(model.Logits(model.Hidden(PackedBatch.Of([new[] { 3, 1, 4, 1, 5 }])))).Average(), 3);
     }
 
-    [Fact]
+    [Fact, ThirdPartyData]
     public void A_bf16_checkpoint_with_scaled_rotary_frequencies_computes()
     {
         var folder = TestData.Path("shared/tiny-llama3");

@@ -31,7 +31,7 @@ public sealed class NarrowActivationTests
         Assert.Equal(actual.Gradient, Pass(Narrow(weights, adapter), batch, checkpointing: true).Gradient);
     }
 
-    [Theory]
+    [SlowTheory]
     [MemberData(nameof(Families))]
     public async Task What_is_sampled_has_nearly_its_log_probabilities_in_float32(string family)
     {
@@ -46,7 +46,7 @@ public sealed class NarrowActivationTests
         Assert.InRange(nats, 1e-5, 0.03);
     }
 
-    [Theory]
+    [Theory, ThirdPartyData]
     [InlineData("more/mixtral")]
     [InlineData("more/qwen3-moe")]
     [InlineData("more/qwen3-moe-nonorm")]
@@ -77,12 +77,12 @@ public sealed class NarrowActivationTests
         Assert.InRange(distances.Average(), 1e-5, 0.02);
     }
 
-    [Fact]
+    [Fact, ThirdPartyData]
     public Task A_trained_model_samples_and_learns_nearly_as_in_float32() =>
         AssertNearOnItsOwnSamples(TestData.Path("shared/stories260k"), [1, 403, 407, 261, 378], 0.03);
 
     /// <summary>SELFJUDGE_MODEL names the folder of a chat model. In float32 it must draw the very tokens of a processor.</summary>
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task So_does_a_chat_model()
     {
         var folder = Environment.GetEnvironmentVariable("SELFJUDGE_MODEL");

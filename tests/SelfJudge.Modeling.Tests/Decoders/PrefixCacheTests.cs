@@ -8,6 +8,7 @@ using SelfJudge.Modeling.Tensors;
 using SelfJudge.Modeling.Tokenizers;
 using SelfJudge.Modeling.Workers;
 using SelfJudge.Preferences.Judging;
+using SelfJudge.Tests.Shared;
 using static TorchSharp.torch;
 
 namespace SelfJudge.Modeling.Tests.Decoders;
@@ -63,7 +64,7 @@ public sealed class PrefixCacheTests
     /// Probabilities are those that each prompt has by itself, whatever was read before: with an adapter, a sliding window, weights of
     /// bfloat16, several workers' batches, and little room.
     /// </summary>
-    [Theory]
+    [SlowTheory]
     [InlineData(10_000)]
     [InlineData(60)]
     [InlineData(0)]

@@ -28,13 +28,13 @@ public sealed class TransformersTests : IDisposable
     /// <summary>Those of tests/data/families. Their golden files also have gradients and an adapter.</summary>
     public static TheoryData<string> Own => [.. OwnNames];
 
-    public static TheoryData<string> Families =>
+    public static TheoryData<string> Families => TestData.HasThirdParty ? [.. WithoutGoldenGradients, .. Own] : Own;
+
+    public static TheoryData<string> WithoutGoldenGradients =>
     [
         "llama-gqa", "mistral-window8", "qwen2", "qwen3", "gemma2", "gemma3-text", "granite", "olmo2", "phi3", "smollm3", "more/mixtral",
-        "more/qwen3-moe", "more/qwen3-moe-nonorm", .. OwnNames,
+        "more/qwen3-moe", "more/qwen3-moe-nonorm",
     ];
-
-    public static TheoryData<string> WithoutGoldenGradients => [.. Families.Select(row => row.Data).Except(OwnNames)];
 
     private static string[] OwnNames => ["gemma3", "ministral3", "olmo3", "granite4", "lfm2", "qwen3.5", "gemma4", "gemma4-text"];
 
@@ -42,7 +42,7 @@ public sealed class TransformersTests : IDisposable
 
     [Theory]
     [MemberData(nameof(Families))]
-    [InlineData("more/phi3-longrope")]
+    [InlineData("more/phi3-longrope", Traits = ["Data", "ThirdParty"])]
     public void Every_token_has_its_log_probability_also_after_the_model_is_written_and_read_again(string family)
     {
         using var weights = Read(PathOf(family));
@@ -71,7 +71,7 @@ public sealed class TransformersTests : IDisposable
         }
     }
 
-    [Theory]
+    [Theory, ThirdPartyData]
     [MemberData(nameof(WithoutGoldenGradients))]
     public void The_gradient_of_every_parameter_is_the_slope_of_the_log_probability(string family) => AssertGradient(PathOf(family));
 
@@ -115,7 +115,7 @@ public sealed class TransformersTests : IDisposable
     }
 
     /// <summary>What the golden models leave at values that change little or nothing.</summary>
-    [Theory]
+    [Theory, ThirdPartyData]
     [InlineData("gemma2", """{"attn_logit_softcapping": 0.5, "final_logit_softcapping": 1.0, "query_pre_attn_scalar": 5}""")]
     [InlineData("gemma3-text", """{"layer_types": ["sliding_attention", "full_attention"], "sliding_window": 8}""")]
     [InlineData("smollm3", """{"no_rope_layers": [1, 0]}""")]
@@ -132,7 +132,7 @@ public sealed class TransformersTests : IDisposable
         AssertGradient(folder);
     }
 
-    [Fact]
+    [Fact, ThirdPartyData]
     public void Gemma_3s_older_keys_mean_what_its_newer_ones_do()
     {
         var older = ModelFolder.ReadConfig(Changed("gemma3-text", """
@@ -149,7 +149,7 @@ public sealed class TransformersTests : IDisposable
             """)), strict: true);
     }
 
-    [Theory]
+    [Theory, ThirdPartyData]
     [InlineData("more/mixtral", """{"num_experts_per_tok": 5}""", "num_experts_per_tok is 5; it must be between 1 and 4")]
     [InlineData("more/qwen3-moe", """{"num_experts": 9}""", "contradict each other")]
     [InlineData("more/qwen3-moe", """{"mlp_only_layers": "all"}""", "not a list of numbers")]
@@ -160,6 +160,10 @@ public sealed class TransformersTests : IDisposable
     [InlineData("phi3", """{"rope_parameters": {"partial_rotary_factor": 0.2}}""", "an even part")]
     [InlineData("phi3", """{"original_max_position_embeddings": 16, "rope_parameters": {"type": "longrope", "short_factor": [1]}}""",
         "8 numbers")]
+    public void An_older_familys_unsupported_key_is_named(string family, string keys, string message) =>
+        A_familys_key_that_cannot_be_followed_is_named(family, keys, message);
+
+    [Theory]
     [InlineData("granite4", """{"layer_types": ["mamba", "attention"]}""", "Granite's Mamba layers are not supported")]
     [InlineData("granite4", """{"num_local_experts": 4}""", "Granite's experts are not supported")]
     [InlineData("granite4", """{"position_embedding_type": "nope"}""", "position_embedding_type is nope")]
@@ -227,7 +231,7 @@ public sealed class TransformersTests : IDisposable
         TestModels.AssertClose(LogProbs(TestModels.Model(wide), ids), LogProbs(TestModels.Model(narrow), ids), 1e-6f);
     }
 
-    [Fact]
+    [Fact, ThirdPartyData]
     public async Task With_LongRoPE_a_long_sequence_does_not_change_the_short_ones_beside_it()
     {
         const string Family = "more/phi3-longrope";

@@ -5,6 +5,7 @@ using LLama.Native;
 using SelfJudge.Modeling.Checkpoints;
 using SelfJudge.Modeling.Decoders;
 using SelfJudge.Modeling.Gguf;
+using SelfJudge.Tests.Shared;
 
 namespace SelfJudge.Modeling.Tests.Gguf;
 
@@ -49,7 +50,7 @@ public sealed class GgufExportTests : GgufTests
         Assert.InRange(Ours(weights, null).Zip(Theirs(Folder.In("model.gguf")), (a, b) => Math.Abs(a - b)).Average(), 0, 0.06);
     }
 
-    [Theory]
+    [SlowTheory]
     [MemberData(nameof(Tokenizers))]
     public void Llama_cpp_finds_the_same_token_ids(string source, string? leftOut)
     {

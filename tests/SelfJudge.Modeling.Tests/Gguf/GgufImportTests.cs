@@ -8,6 +8,7 @@ using SelfJudge.Modeling.Checkpoints;
 using SelfJudge.Modeling.Decoders;
 using SelfJudge.Modeling.Gguf;
 using SelfJudge.Modeling.Tensors;
+using SelfJudge.Tests.Shared;
 using static TorchSharp.torch;
 
 namespace SelfJudge.Modeling.Tests.Gguf;
@@ -32,7 +33,7 @@ public sealed class GgufImportTests : GgufTests
         Assert.All(Ours(weights, null).Zip(Ours(read, null)), pair => Assert.Equal(pair.First, pair.Second, 1e-5));
     }
 
-    [Theory]
+    [SlowTheory]
     [MemberData(nameof(Tokenizers))]
     public void The_file_alone_gives_the_token_ids_of_llama_cpp(string source, string? leftOut)
     {
@@ -79,7 +80,7 @@ public sealed class GgufImportTests : GgufTests
     }
 
     // Rows of 256 have the K types, and rows of 96 the types that llama.cpp falls back on.
-    [Theory]
+    [SlowTheory]
     [InlineData(LLamaFtype.MOSTLY_Q4_K_M, "llama", """{"hidden_size": 256, "tie_word_embeddings": true}""", 8)]
     [InlineData(LLamaFtype.MOSTLY_Q4_K_M, "mixtral", """{"hidden_size": 256, "num_local_experts": 4}""", 8)]
     [InlineData(LLamaFtype.MOSTLY_Q5_K_M, "qwen2", """{"hidden_size": 256}""", 12)]

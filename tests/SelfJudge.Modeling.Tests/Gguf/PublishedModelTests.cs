@@ -11,6 +11,7 @@ using SelfJudge.Modeling.Learning.Objectives;
 using SelfJudge.Modeling.Tensors;
 using SelfJudge.Preferences.Losses;
 using SelfJudge.Preferences.Templates;
+using SelfJudge.Tests.Shared;
 
 namespace SelfJudge.Modeling.Tests.Gguf;
 
@@ -30,7 +31,7 @@ public sealed class PublishedModelTests : GgufTests
         Modeling.Decoders.Architecture.All.Select(family => family.ModelType).Where(type => GgufFamily.Find(type) is not null).Order(),
         PublishedModel.All.Select(model => $"{model.Value!["config"]!["model_type"]}").Distinct().Order());
 
-    [Theory(Explicit = true), Trait("Tier", "Release")]
+    [SlowTheory, Trait("Tier", "Release")]
     [MemberData(nameof(Names))]
     public async Task A_model_learns_and_what_is_written_loses_nothing(string name)
     {

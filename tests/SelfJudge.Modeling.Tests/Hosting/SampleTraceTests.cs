@@ -6,6 +6,7 @@ using SelfJudge.Modeling.Sampling;
 using SelfJudge.Modeling.Tensors;
 using SelfJudge.Preferences.Losses;
 using SelfJudge.Preferences.Probes;
+using SelfJudge.Tests.Shared;
 using SelfJudge.World;
 
 namespace SelfJudge.Modeling.Tests.Hosting;
@@ -15,7 +16,7 @@ public sealed class SampleTraceTests
 {
     private const int Layers = 7, Prompts = 3, Samples = 4, Steps = 2;
 
-    [Theory]
+    [SlowTheory]
     [InlineData("llama", 16, 5, 6)]
     [InlineData("llama", 64, 6, 6)]
     [InlineData("qwen3-bias", 32, 5, 6)]

@@ -20,7 +20,7 @@ public sealed class SharedLaneTests
     public Task They_sample_what_they_do_on_a_processor() => AssertAsOnProcessor(TestData.Path("llama"), "plain");
 
     /// <summary>SELFJUDGE_MODEL names the folder of a chat model.</summary>
-    [Fact(Explicit = true)]
+    [SlowFact]
     public Task So_do_those_of_a_chat_model()
     {
         var folder = Environment.GetEnvironmentVariable("SELFJUDGE_MODEL");

@@ -3,6 +3,7 @@ using SelfJudge.Modeling.Learning;
 using SelfJudge.Modeling.Sampling;
 using SelfJudge.Modeling.Tensors;
 using SelfJudge.Preferences.Sampling;
+using SelfJudge.Tests.Shared;
 
 namespace SelfJudge.Modeling.Tests.Sampling;
 
@@ -89,7 +90,7 @@ public sealed class GenerationEngineTests : IDisposable
         Assert.True(sample.Ids.Length <= 8);
     }
 
-    [Theory(Explicit = true)]
+    [SlowTheory]
     [InlineData(int.MaxValue)]
     [InlineData(1_000_000_000)]
     public void A_limit_of_more_tokens_than_there_are_positions_costs_no_memory_and_ends_at_the_last_position(int maxNewTokens)

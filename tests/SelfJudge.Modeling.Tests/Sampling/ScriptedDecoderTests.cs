@@ -5,6 +5,7 @@ using SelfJudge.Modeling.Kernels.Cpu;
 using SelfJudge.Modeling.Sampling;
 using SelfJudge.Modeling.Tensors;
 using SelfJudge.Preferences.Sampling;
+using SelfJudge.Tests.Shared;
 
 namespace SelfJudge.Modeling.Tests.Sampling;
 
@@ -37,7 +38,7 @@ public sealed class ScriptedDecoderTests : IDisposable
         Assert.Equal([FinishReason.Stop, FinishReason.Length], actual.Select(sample => sample.Finish).Distinct().Order());
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Its_cache_grows_under_an_answer_that_goes_on_to_the_last_position()
     {
         using var weights = TestModels.Weights(TestModels.Config() with { MaxPositionEmbeddings = 1101, EosTokenIds = [] });
@@ -170,7 +171,7 @@ public sealed class ScriptedDecoderTests : IDisposable
             [.. await jobs[1].Result, .. await jobs[3].Result]);
     }
 
-    [Theory]
+    [SlowTheory]
     [MemberData(nameof(Families))]
     public async Task Replayed_steps_draw_the_same_tokens(string family)
     {

@@ -22,7 +22,7 @@ public sealed class SafeNumericsTests
 {
     private static readonly DecoderConfig Config = WorldDecoder.Config();
 
-    [Theory(Explicit = true)]
+    [SlowTheory]
     [InlineData(false, 60)]
     [InlineData(true, 15)]
     public async Task Training_sampling_and_judging_survive_a_collector_that_never_rests(bool asGpu, int rounds)
@@ -52,7 +52,7 @@ public sealed class SafeNumericsTests
         Assert.True(collections > 100, $"the collector ran only {collections} times");
     }
 
-    [Theory(Explicit = true)]
+    [SlowTheory]
     [InlineData(false, 100)]
     [InlineData(true, 20)]
     public async Task Many_batches_leave_no_tensor_behind(bool asGpu, int rounds)

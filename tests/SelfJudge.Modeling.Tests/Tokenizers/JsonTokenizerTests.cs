@@ -196,7 +196,7 @@ public sealed class JsonTokenizerTests
         Assert.StartsWith(Path.Combine(small.Folder, "tokenizer.json") + ": " + message, error, StringComparison.Ordinal);
     }
 
-    [Fact]
+    [Fact, ThirdPartyData]
     public void Gpt_2_gives_the_ids_that_everyone_knows()
     {
         var tokenizer = JsonTokenizer.Load(TestData.Path("shared/tokenizers/gpt2/tokenizer.json"));
@@ -247,7 +247,7 @@ public sealed class JsonTokenizerTests
         text.Sample(t => Assert.Equal(library.EncodeToIds(t), tokenizer.Encode(t)), iter: 2000);
     }
 
-    [Fact]
+    [Fact, ThirdPartyData]
     public void Llama_3_gives_the_ids_of_its_vocabulary()
     {
         var tokenizer = JsonTokenizer.Load(TestData.Path("shared/tokenizers/llama3-mini/tokenizer.json"));
@@ -268,7 +268,7 @@ public sealed class JsonTokenizerTests
     public void What_was_encoded_decodes_to_itself(string folder) =>
         RoundTrips.Hold(JsonTokenizer.Load(TestData.Path($"{folder}/tokenizer.json")));
 
-    [Fact]
+    [Fact, ThirdPartyData]
     public void The_converted_llama_2_vocabulary_gives_the_reference_ids() =>
         Llama2Vectors.Hold(JsonTokenizer.Load(TestData.Path("shared/tokenizers/llama2/tokenizer.json")));
 
@@ -280,7 +280,7 @@ public sealed class JsonTokenizerTests
         Assert.Equal(2, tokenizer.EosToken);
     }
 
-    [Fact]
+    [Fact, ThirdPartyData]
     public void The_converted_llama_2_vocabulary_begins_texts_and_leaves_special_tokens_text()
     {
         var tokenizer = JsonTokenizer.Load(TestData.Path("shared/tokenizers/llama2/tokenizer.json"));

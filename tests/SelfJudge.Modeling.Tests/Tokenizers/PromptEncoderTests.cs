@@ -65,7 +65,7 @@ public sealed class PromptEncoderTests
 
     // [INST] = 518 25580 29962, [/INST] = 518 29914 25580 29962 in the vocabulary of Llama 2; every exchange begins and ends as a sequence
     // of its own.
-    [Fact]
+    [Fact, ThirdPartyData]
     public void Llama_2_chat_gives_the_ids_of_its_models()
     {
         var encoder = new PromptEncoder(ModelFolder.ReadTokenizer(TestData.Path("shared/tokenizers/llama2")), DialogueTemplate.Llama2Chat,

@@ -7,7 +7,7 @@ namespace SelfJudge.Modeling.Tests.Tokenizers;
 
 public sealed class SentencePieceTextTests
 {
-    [Fact]
+    [Fact, ThirdPartyData]
     public void Llama_2_gives_the_reference_ids() => Llama2Vectors.Hold(Llama2());
 
     [Fact]
@@ -35,7 +35,7 @@ public sealed class SentencePieceTextTests
             Assert.Throws<InvalidDataException>(() => ModelFolder.ReadTokenizer(folder.Path)).Message, StringComparison.Ordinal);
     }
 
-    [Theory]
+    [Theory, ThirdPartyData]
     [InlineData("a", new[] { 261 })]
     [InlineData("\n", new[] { 410, 13 })]
     [InlineData("ab", new[] { 261, 430 })]
@@ -113,7 +113,7 @@ public sealed class SentencePieceTextTests
         Assert.Equal(tokenizer.IdOf(isLegacy ? "▁the" : "the"), Assert.Single(tokenizer.Encode("the", begins: false)));
     }
 
-    [Fact]
+    [Fact, ThirdPartyData]
     public void Special_tokens_in_text_are_text() =>
         Assert.DoesNotContain(Llama2().Encode("<s> </s> <unk> <0x0A>"), id => id < 259);
 

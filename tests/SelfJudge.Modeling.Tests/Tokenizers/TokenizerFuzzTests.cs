@@ -11,7 +11,7 @@ public sealed class TokenizerFuzzTests
 {
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(10);
 
-    [Theory(Explicit = true)]
+    [SlowTheory]
     [InlineData("gpt2")]
     [InlineData("llama2")]
     [InlineData("world")]
@@ -35,7 +35,7 @@ public sealed class TokenizerFuzzTests
         Fuzz(small.Folder, path, File.ReadAllBytes(path), iterations: 2000);
     }
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public void A_damaged_tokenizer_config_loads_or_is_refused()
     {
         using var small = new SmallTokenizer();

@@ -12,7 +12,7 @@ public sealed class TokenizerTests
 {
     private static readonly TextTokenizer World = WorldTokenizer.Create();
 
-    [Fact]
+    [Fact, ThirdPartyData]
     public void The_stories_tokenizer_gives_sentencepieces_ids_and_text()
     {
         var tokenizer = SentencePieceText.Load(TestData.Path("shared/stories260k/tokenizer.model"));

@@ -16,7 +16,7 @@ public sealed class DataSetTests : IDisposable
 
     public void Dispose() => Directory.Delete(_folder, true);
 
-    [Theory]
+    [Theory, ThirdPartyData]
     [InlineData("shared/hh-rlhf/helpful-base/first1500.jsonl.gz", 1500)]
     [InlineData("shared/hh-rlhf/harmless-base/test.jsonl.gz", 2312)]
     [InlineData("shared/ultrafeedback/binarized.jsonl", 600)]
@@ -59,7 +59,7 @@ public sealed class DataSetTests : IDisposable
         Assert.Equal(Pairs("binarized.jsonl"), Pairs("binarized.parquet"));
     }
 
-    [Fact]
+    [Fact, ThirdPartyData]
     public void Ultrafeedback_records_of_one_completion_are_counted()
     {
         foreach (var file in Directory.GetFiles(TestData.Path("shared/ultrafeedback"), "example_*.json"))

@@ -14,7 +14,7 @@ public sealed class FileTrainingDataTests : IDisposable
 
     public void Dispose() => Directory.Delete(_folder, true);
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task Memory_does_not_grow_with_the_texts()
     {
         const int Rows = 60_000;

@@ -1,6 +1,7 @@
 using System.IO.Compression;
 using System.Text;
 using SelfJudge.Preferences.Data;
+using SelfJudge.Tests.Shared;
 
 namespace SelfJudge.Preferences.Tests.Data;
 
@@ -118,7 +119,7 @@ public sealed class JsonRowsTests : IDisposable
                 Assert.Throws<DataException>(() => PreferenceFiles.ReadPairs(file)).Message, StringComparison.Ordinal);
     }
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public void A_row_of_a_gigabyte_and_a_bomb_are_refused_without_being_held()
     {
         // 1.2 GB: a text without end, and blank lines.

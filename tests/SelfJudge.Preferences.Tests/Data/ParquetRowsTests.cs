@@ -4,6 +4,7 @@ using Parquet.Schema;
 using Parquet.Serialization;
 using SelfJudge.Preferences.Data;
 using SelfJudge.Preferences.Templates;
+using SelfJudge.Tests.Shared;
 
 namespace SelfJudge.Preferences.Tests.Data;
 
@@ -189,7 +190,7 @@ public sealed class ParquetRowsTests : IDisposable
             Assert.Throws<DataException>(() => RowFiles.Read(file).Count()).Message, StringComparison.Ordinal);
     }
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task A_file_cut_anywhere_or_with_any_byte_changed_is_read_or_refused_by_name()
     {
         var file = await Write("cut", Enumerable.Range(0, 3)

@@ -136,7 +136,7 @@ public sealed class PreferenceFilesTests : IDisposable
             Assert.Throws<DataException>(() => PreferenceFiles.ReadPrompts(_file).ToList()).Message);
     }
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public void A_great_many_completions_of_one_rating_take_time_in_proportion()
     {
         var completions = string.Join(", ", Enumerable.Range(0, 50_000)

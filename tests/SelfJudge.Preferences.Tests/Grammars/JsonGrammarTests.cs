@@ -3,6 +3,7 @@ using System.Text.Json;
 using System.Text.RegularExpressions;
 using Json.Schema;
 using SelfJudge.Preferences.Grammars;
+using SelfJudge.Tests.Shared;
 
 namespace SelfJudge.Preferences.Tests.Grammars;
 
@@ -80,7 +81,7 @@ public sealed class JsonGrammarTests
     public void What_cannot_be_enforced_is_refused_by_name(string schema, string problem) =>
         Assert.Contains(problem, Assert.Throws<ArgumentException>(() => JsonGrammar.Start(schema)).Message);
 
-    [Fact]
+    [SlowFact]
     public void Random_texts_fit_random_schemas()
     {
         var random = new Random(1);

@@ -7,7 +7,7 @@ namespace SelfJudge.Preferences.Tests.Losses;
 
 public sealed class PreferenceLossTests
 {
-    [Fact]
+    [Fact, ThirdPartyData]
     public void Dpo_and_hinge_give_the_numbers_of_torchtunes_own_test()
     {
         using var json = JsonDocument.Parse(File.ReadAllText(TestData.Path("shared/numbers/expected.json")));

@@ -3,6 +3,7 @@ using MathNet.Numerics.Distributions;
 using MathNet.Numerics.LinearAlgebra;
 using SelfJudge.Preferences.Probes;
 using SelfJudge.Preferences.Statistics;
+using SelfJudge.Tests.Shared;
 
 namespace SelfJudge.Preferences.Tests.Probes;
 
@@ -34,7 +35,7 @@ public sealed class ProbeTests
     }
 
     // The labels follow Bradley and Terry's model, with twice one element of a mean as the log-odds.
-    [Theory]
+    [SlowTheory]
     [InlineData(300, 0.5)]
     [InlineData(20_000, 0.1)]
     public void Scores_are_the_log_odds_of_the_labels_and_useless_features_are_left_out(int count, double tolerance)

@@ -1,10 +1,11 @@
 using SelfJudge.Preferences.Sampling;
+using SelfJudge.Tests.Shared;
 
 namespace SelfJudge.Preferences.Tests.Sampling;
 
 public sealed class RankedWeightsTests
 {
-    [Theory(Explicit = true)]
+    [SlowTheory]
     [InlineData(1, 8)]
     [InlineData(15, 8)]
     [InlineData(16, 8)]

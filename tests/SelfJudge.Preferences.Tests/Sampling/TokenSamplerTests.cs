@@ -1,5 +1,6 @@
 using CsCheck;
 using SelfJudge.Preferences.Sampling;
+using SelfJudge.Tests.Shared;
 
 namespace SelfJudge.Preferences.Tests.Sampling;
 
@@ -71,7 +72,7 @@ public sealed class TokenSamplerTests
 
     /// <summary>All remainders of vector widths, and larger; ties, tokens without weight, all alike. On a grid, float32's exponential keeps
     /// the order of logits.</summary>
-    [Fact(Explicit = true)]
+    [SlowFact]
     public void Any_draw_from_a_vocabulary_of_any_size_is_that_of_a_sort_in_double_precision()
     {
         var (random, sampler, compared) = (new Random(13), new TokenSampler(), 0);

@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Json.Nodes;
 using SelfJudge.Preferences.Tests.Grammars;
 using SelfJudge.Preferences.Tools;
+using SelfJudge.Tests.Shared;
 
 namespace SelfJudge.Preferences.Tests.Tools;
 
@@ -13,7 +14,7 @@ public sealed class CallGrammarTests
 
     public static TheoryData<string> Families => [.. ToolFormat.Known.Select(format => format.Family)];
 
-    [Theory]
+    [SlowTheory]
     [MemberData(nameof(Families))]
     public void Whatever_the_grammar_allows_is_read_as_calls_that_fit_their_schema(string family)
     {

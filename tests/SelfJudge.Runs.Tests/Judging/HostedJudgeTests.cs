@@ -82,7 +82,7 @@ public sealed class HostedJudgeTests : HttpMessageHandler
         Assert.Equal("*** is wrong", HostedReply.Of(401, """{"error": "a\/b is\nwrong"}""", null, "a/b").Text);
 
     // The server is a token bucket.
-    [Theory]
+    [SlowTheory]
     [InlineData(1.5, 5, true, 40)]
     [InlineData(1.5, 5, false, 40)]
     [InlineData(1.2, 1, true, 400)]

@@ -1,4 +1,5 @@
 using SelfJudge.SystemTests.Processes;
+using SelfJudge.Tests.Shared;
 
 namespace SelfJudge.SystemTests.Stores;
 
@@ -9,7 +10,7 @@ public sealed class MembershipTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [Theory(Explicit = true), Trait("Tier", "Release")]
+    [SlowTheory, Trait("Tier", "Release")]
     [InlineData("Redis")]
     [InlineData("PostgreSQL")]
     public async Task A_shared_name_is_reported_and_a_silo_that_was_declared_dead_says_so(string product)
@@ -34,7 +35,7 @@ public sealed class MembershipTests : IDisposable
         Assert.DoesNotContain("share the name", await second.Get("/cluster"));
     }
 
-    [Fact(Explicit = true), Trait("Tier", "Release")]
+    [SlowFact, Trait("Tier", "Release")]
     public async Task A_silo_ends_when_its_store_comes_back_with_an_older_membership()
     {
         await using var store = new TroubledRedis(_folder);

@@ -26,7 +26,7 @@ public sealed class StoreAccessTests : IDisposable
         Assert.DoesNotContain(Password, ended.Errors + ended.Output);
     }
 
-    [Fact(Explicit = true), Trait("Tier", "Release")]
+    [SlowFact, Trait("Tier", "Release")]
     public async Task PostgreSQL_works_with_few_rights_through_a_pooler_and_with_TLS()
     {
         Assert.SkipUnless(File.Exists(Pooler), "PgBouncer is not installed");
@@ -64,7 +64,7 @@ public sealed class StoreAccessTests : IDisposable
         Assert.Empty(await postgres.Send("SELECT tablename FROM pg_tables WHERE schemaname = 'public'"));
     }
 
-    [Fact(Explicit = true), Trait("Tier", "Release")]
+    [SlowFact, Trait("Tier", "Release")]
     public async Task Redis_works_with_TLS_and_a_user_who_has_only_the_keys_of_the_cluster()
     {
         await MakeCertificates();
@@ -84,7 +84,7 @@ public sealed class StoreAccessTests : IDisposable
         Assert.DoesNotContain(Password, silo.Process.Output);
     }
 
-    [Fact(Explicit = true), Trait("Tier", "Release")]
+    [SlowFact, Trait("Tier", "Release")]
     public async Task A_Redis_in_cluster_mode_is_refused()
     {
         Redis.SkipWithout();

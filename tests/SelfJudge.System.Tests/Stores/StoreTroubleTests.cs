@@ -29,10 +29,10 @@ public sealed class StoreTroubleTests(UninterruptedRun uninterrupted) : IAsyncDi
         _folder.Dispose();
     }
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public Task Jobs_outlast_a_full_Redis() => Jobs_outlast_a_store_that_is("Redis", "full");
 
-    [Theory(Explicit = true), MemberData(nameof(Table)), Trait("Tier", "Release")]
+    [SlowTheory, MemberData(nameof(Table)), Trait("Tier", "Release")]
     public async Task Jobs_outlast_a_store_that_is(string product, string trouble)
     {
         _store = TroubledStore.Of(product, _folder);

@@ -17,7 +17,7 @@ public sealed class StoredJobsTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [Fact(Explicit = true), Trait("Tier", "Release")]
+    [SlowFact, Trait("Tier", "Release")]
     public async Task Jobs_are_fetched_and_deleted_where_PostgreSQL_has_room_for_no_row()
     {
         await using var postgres = await Postgres.Start(_folder);
@@ -38,7 +38,7 @@ public sealed class StoredJobsTests : IDisposable
         Assert.Equal("batch-list\nrunning-runs", await postgres.Send("SELECT name FROM selfjudge.states ORDER BY 1"));
     }
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task A_batch_is_not_called_completed_after_Redis_has_evicted_an_answer()
     {
         await using var redis = await Redis.Start(_folder);
@@ -52,7 +52,7 @@ public sealed class StoredJobsTests : IDisposable
         Assert.Equal(answers, await Succeed(fetch));
     }
 
-    [Fact(Explicit = true), Trait("Tier", "Release")]
+    [SlowFact, Trait("Tier", "Release")]
     public async Task The_local_cluster_forgets_a_run_that_was_deleted_while_it_was_down()
     {
         string[] up = ["cluster", "up", "--silos", "1", "--detach", "--port", "0"];
@@ -80,7 +80,7 @@ public sealed class StoredJobsTests : IDisposable
             """, storage)).Output.Trim();
     }
 
-    [Fact(Explicit = true)]
+    [SlowFact]
     public async Task A_newer_silo_of_the_same_name_takes_over_and_a_batch_that_keeps_failing_says_why()
     {
         await using var redis = await Redis.Start(_folder);
