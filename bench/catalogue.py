@@ -10,10 +10,10 @@ import csv
 import json
 import pathlib
 import random
-import subprocess
+import resource
 import time
 
-from sheet import Server, seconds
+from sheet import Server, quantized, seconds
 
 SLOTS = 16
 Row = dict[str, str]
@@ -40,11 +40,7 @@ def submit(program: str, rows: list[Row], name: str, options: argparse.Namespace
 
 
 def llama(dtype: str, options: argparse.Namespace) -> float:
-    whole = options.out / "whole.gguf"
-    if not whole.exists():
-        seconds([options.selfjudge, "convert", "--model", options.run, "--format", "gguf", "--out", whole])
-    gguf = options.out / f"{dtype}.gguf"
-    subprocess.run([options.llama / "llama-quantize", whole, gguf, dtype], check=True, capture_output=True)
+    gguf = quantized(dtype, options.llama / "llama-quantize", options)
     lines = (options.out / "ours.jsonl").read_text().splitlines()[:options.slow_rows]
     command = [options.llama / "llama-server", "--model", gguf, "--threads", options.threads, "--jinja",
                "--parallel", str(SLOTS), "--ctx-size", str(512 * SLOTS), "--log-disable"]
@@ -52,6 +48,7 @@ def llama(dtype: str, options: argparse.Namespace) -> float:
         server = Server(command, stack)
         began = time.perf_counter()
         list(clients.map(lambda line: server.answer([json.loads(line)["prompt"]]), lines))
+        (options.out / f"{dtype}.json").write_text(json.dumps(server.answers, indent=0))
         return (time.perf_counter() - began) / len(lines)
 
 
@@ -75,6 +72,7 @@ def main() -> None:
         print(f"{name:16} {of_row:.2f} s a row  ratio {of_row / ours:.2f}", flush=True)
 
     report("ours", ours)
+    print(f"our peak memory  {resource.getrusage(resource.RUSAGE_CHILDREN).ru_maxrss * 1024 / 1e9:.1f} GB")
     for dtype in options.dtypes if options.llama else ():
         report(f"llama.cpp {dtype}", llama(dtype, options))
     if options.other:

@@ -29,6 +29,16 @@ def seconds(command: Command) -> float:
     return time.perf_counter() - began
 
 
+def quantized(dtype: str, quantizer: pathlib.Path, options: argparse.Namespace) -> pathlib.Path:
+    whole = options.out / "whole.gguf"
+    if not whole.exists():
+        convert = [options.selfjudge, "convert", "--model", options.run, "--format", "gguf"]
+        seconds([*convert, "--dtype", "f32", "--out", whole])
+    gguf = options.out / f"{dtype}.gguf"
+    subprocess.run([quantizer, whole, gguf, dtype], check=True, capture_output=True)
+    return gguf
+
+
 def fill(options: argparse.Namespace) -> None:
     submit = [options.selfjudge, "submit", options.sheet, "--model", options.run, "--out"]
     by_doubt = seconds([*submit, options.out / "by-doubt.jsonl"])
@@ -43,9 +53,7 @@ def contenders(options: argparse.Namespace) -> dict[str, Command]:
     serve = [options.selfjudge, "serve", "--samples", "1", "--workers", options.threads, "--model"]
     commands = {"ours": [*serve, options.run / "adapter"], "ours without drafts": [*serve, plain]}
     for dtype in options.dtypes if options.llama_server else ():
-        gguf = options.out / f"{dtype}.gguf"
-        convert = [options.selfjudge, "convert", "--model", options.run, "--format", "gguf"]
-        seconds([*convert, "--dtype", dtype, "--out", gguf])
+        gguf = quantized(dtype, pathlib.Path(options.llama_server).with_name("llama-quantize"), options)
         for lookup, settings in LOOKUPS.items():
             commands[f"llama.cpp {dtype} {lookup}"] = [
                 options.llama_server, "--model", gguf, "--threads", options.threads, "--parallel", "1", "--jinja",
@@ -106,7 +114,7 @@ def main() -> None:
     for name in ("run", "sheet", "out"):
         parser.add_argument(name, type=pathlib.Path)
     parser.add_argument("--llama-server")
-    parser.add_argument("--dtypes", nargs="+", default=["f32"], help="of llama.cpp; our arithmetic is in f32")
+    parser.add_argument("--dtypes", nargs="+", default=["Q8_0", "Q4_0"], help="of llama.cpp; our arithmetic is in f32")
     parser.add_argument("--threads", default="2", help="of each server")
     parser.add_argument("--rounds", type=int, default=3)
     options = parser.parse_args()
