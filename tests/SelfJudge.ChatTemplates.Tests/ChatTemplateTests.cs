@@ -1,3 +1,5 @@
+using SelfJudge.Tests.Shared;
+
 namespace SelfJudge.ChatTemplates.Tests;
 
 /// <summary>What a template may not do, and what is known of the text that it makes; see <see cref="OracleTests"/> for the text.</summary>
@@ -48,7 +50,7 @@ public sealed class ChatTemplateTests
         Assert.False(refusal.IsRaised);
     }
 
-    [Theory]
+    [SlowTheory]
     [InlineData("(", ")", 160)]
     [InlineData("[", "]", 160)]
     [InlineData("not ", "", 490)]

@@ -2,6 +2,7 @@ using ArchUnitNET.Domain;
 using ArchUnitNET.Loader;
 using SelfJudge.Grains.Runs;
 using SelfJudge.Runs.Folders;
+using SelfJudge.Tests.Shared;
 
 namespace SelfJudge.Grains.Tests;
 
@@ -12,11 +13,11 @@ public sealed class LayerTests
         new ArchLoader().LoadAssemblies(typeof(RunFolder).Assembly, typeof(RunGrain).Assembly).Build();
 
     // The scores of a policy's answers are a released type of that package, and need no world.
-    [Fact]
+    [SlowFact]
     public void Only_one_type_reaches_the_built_in_worlds() => Assert.Equal(["SelfJudge.Runs.Worlds.WorldGateway"],
         UsersOf(used => used.StartsWith("SelfJudge.World.", StringComparison.Ordinal) && used != "SelfJudge.World.PolicyScores"));
 
-    [Fact]
+    [SlowFact]
     public void Runs_know_no_actors()
     {
         var users = UsersOf(used => used.StartsWith("Orleans.IGrain", StringComparison.Ordinal));
@@ -25,7 +26,7 @@ public sealed class LayerTests
     }
 
     // The log of metrics uses TorchSharp's writer of TensorBoard files.
-    [Fact]
+    [SlowFact]
     public void Neither_computes_with_tensors()
     {
         Assert.Equal(["SelfJudge.Runs.Logs.MetricsLog"], UsersOf(used => used.StartsWith("TorchSharp.", StringComparison.Ordinal)));

@@ -11,7 +11,7 @@ public sealed class ResumeTests(UninterruptedRun uninterrupted) : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [Fact]
+    [SlowFact]
     public async Task A_run_that_its_judges_gate_stops_is_not_said_to_go_on_by_resume()
     {
         // After twelve steps the judge knows nothing yet.

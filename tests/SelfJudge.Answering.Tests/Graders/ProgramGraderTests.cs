@@ -90,7 +90,7 @@ public sealed class ProgramGraderTests : IDisposable
         Assert.Contains("more lines of scores than it was asked for", await grader.Failure());
     }
 
-    [Theory]
+    [SlowTheory]
     [InlineData("texts", """{"prompt": "Grüß mich.", "bonus": 10}""", 22, 24)]
     [InlineData("messages", """{"prompt": [{"role": "user", "content": "Grüß mich."}], "bonus": 10}""", 22, 24)]
     [InlineData("stacked", """{"bonus": 10}""", 12, 14)]

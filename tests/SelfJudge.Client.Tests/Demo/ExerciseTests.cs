@@ -29,7 +29,7 @@ public sealed class ExerciseTests
             .SelectMany(e => e.Question.Instructions).Select(i => i.Kind).Except(kinds).Order());
     }
 
-    [Fact]
+    [SlowFact]
     public void Topics_and_wordings_are_held_out()
     {
         Assert.Distinct(Enum.GetValues<ExerciseSplit>()
@@ -48,7 +48,7 @@ public sealed class ExerciseTests
         ["Add [x] now.", "Add [x].", "Use [x] now.", "Use [x]."], Enumerable.Range(0, 50)
             .Select(seed => Wording.Draw("[Add|Use] [x][ now|].", new((ulong)seed))).Distinct().Order(StringComparer.Ordinal));
 
-    [Fact]
+    [SlowFact]
     public void Some_rejected_versions_differ_only_by_a_style_that_nobody_asked_for() => Assert.Contains(
         Maker(ExerciseSplit.Train).Make(500, 1),
         e => e.Rejected == $"\"{e.Chosen}\"" && e.Question.Instructions.All(i => i.Kind != "startend:quotation"));

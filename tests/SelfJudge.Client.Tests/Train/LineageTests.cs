@@ -7,7 +7,7 @@ namespace SelfJudge.Client.Tests.Train;
 [Collection(nameof(Alone))]
 public sealed class LineageTests
 {
-    [Fact]
+    [SlowFact]
     public async Task A_lines_sample_answers_are_held_to_its_labels()
     {
         using var folder = new TemporaryFolder();

@@ -71,7 +71,7 @@ public sealed class OnModelHostTests
         Assert.All(landed, silo => Assert.Equal(withHost, silo));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task A_run_and_its_trainer_are_on_one_silo_with_a_host_wherever_the_trainer_was_before()
     {
         FakeModelHost[] hosts = [new("host-1"), new("host-2")];

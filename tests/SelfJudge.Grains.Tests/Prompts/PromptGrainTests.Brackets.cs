@@ -95,7 +95,7 @@ public sealed partial class PromptGrainTests
         Assert.All(responses, r => Assert.Equal(cluster.Host.Sampled.Items[0].Prompt, r.Prompt));
     }
 
-    [Theory]
+    [SlowTheory]
     [InlineData(ComparisonStrategy.AllPairs, 0, "0 0.33 0.67 1", 6)]
     [InlineData(ComparisonStrategy.Circular, 0, "0 0.5 0.5 1", 4)]
     [InlineData(ComparisonStrategy.Bracket, 0, "0 0 0.5 1", 3)]

@@ -13,7 +13,7 @@ public sealed class ModelLoaderGrainTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [Theory]
+    [SlowTheory]
     [InlineData("1", false)]
     [InlineData("2", true)]  // another model under the same path
     [InlineData(null, true)] // nothing there

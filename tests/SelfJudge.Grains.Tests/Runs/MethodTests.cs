@@ -107,7 +107,7 @@ public sealed class MethodTests : IDisposable
         }
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Rest_that_is_stopped_between_gathering_and_learning_ends_with_the_same_weights()
     {
         StageRecipe rest = new()
@@ -137,7 +137,7 @@ public sealed class MethodTests : IDisposable
         Assert.Equal(cluster.Host.WeightsOf("whole/ReST"), cluster.Host.WeightsOf("run/ReST"));
     }
 
-    [Theory]
+    [SlowTheory]
     [InlineData(true)]
     [InlineData(false)]
     public async Task Ppo_samples_the_policy_as_it_is_and_carries_the_penalty_on(bool rewardModel)
@@ -167,7 +167,7 @@ public sealed class MethodTests : IDisposable
             .Select(g => g.First().Rewarded[0].Completion.PolicyVersion));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Grpo_learns_every_sample_beside_the_others_of_its_prompt()
     {
         await using var cluster = await GrainCluster.Start();
@@ -193,7 +193,7 @@ public sealed class MethodTests : IDisposable
         Assert.Contains(cluster.Host.Grouped.Items.SelectMany(groups => groups), group => group.Any(r => r.Reward == 1));
     }
 
-    [Theory]
+    [SlowTheory]
     [InlineData(null, "/start")]
     [InlineData("policy", "/Self-Judge")]
     public async Task Self_judge_asks_the_judge_that_its_stage_names(string? judge, string model)
@@ -217,7 +217,7 @@ public sealed class MethodTests : IDisposable
         Assert.Equal([1, 2], verdicts.Select(v => v.Winner));
     }
 
-    [Theory]
+    [SlowTheory]
     [InlineData(StageMethod.SelfJudge)]
     [InlineData(StageMethod.OffPolicy)]
     [InlineData(StageMethod.Rso)]

@@ -36,7 +36,7 @@ public sealed partial class RunGrainTests
         Assert.Equal(warns, File.ReadAllText(_folder.In("run/report.html")).Contains("not really compared"));
     }
 
-    [Theory, InlineData(true), InlineData(false)]
+    [SlowTheory, InlineData(true), InlineData(false)]
     public async Task A_run_is_cancelled_while_its_models_answer_and_can_be_resumed(bool hasTask)
     {
         await using var cluster = await GrainCluster.Start();

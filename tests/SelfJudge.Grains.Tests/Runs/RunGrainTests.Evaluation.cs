@@ -58,7 +58,7 @@ public sealed partial class RunGrainTests
             File.ReadAllText(new RunFolder(_folder.In("run")).Report));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task On_file_data_a_run_shows_what_became_of_the_model_that_it_starts_from()
     {
         await using var cluster = await GrainCluster.Start();
@@ -163,7 +163,7 @@ public sealed partial class RunGrainTests
             (mean.EvaluationJudge!.InconsistentRate!.Value, mean.EvaluationJudge.InconsistentPairs!.Value));
     }
 
-    [Theory]
+    [SlowTheory]
     [InlineData(false)]
     [InlineData(true)]
     public async Task A_judge_that_tells_nothing_apart_raises_the_alarm_and_ends_the_stage_where_that_is_asked_for(bool stops)

@@ -28,7 +28,7 @@ public sealed partial class RunGrainTests
         Assert.Equal(File.ReadAllBytes(_folder.In("whole/filled.jsonl")), File.ReadAllBytes(Filled));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task A_fill_begins_anew_if_it_is_resumed_with_another_sheet()
     {
         await CancelInSecondChunk();

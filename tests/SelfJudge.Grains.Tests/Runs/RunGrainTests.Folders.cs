@@ -77,7 +77,7 @@ public sealed partial class RunGrainTests
         Assert.Equal(RunState.Completed, (await Complete(cluster, "run", TwoStages)).State);
     }
 
-    [Theory]
+    [SlowTheory]
     [InlineData("stages.json")]
     [InlineData("stages/SFT")]
     public async Task Without_a_stage_that_was_finished_no_later_one_takes_up_its_checkpoints(string missing)
@@ -109,7 +109,7 @@ public sealed partial class RunGrainTests
             + $"put back what is missing, or delete {folder.Checkpoints}: stage Self-Judge then begins anew", failed.Message);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task A_run_begun_anew_where_another_failed_learns_nothing_from_it()
     {
         await using var cluster = await GrainCluster.Start(new PromptGrainOptions { ResendAfter = TimeSpan.FromMilliseconds(20) });

@@ -169,7 +169,7 @@ public sealed partial class RunGrainTests
         Assert.Equal(RunState.Completed, (await End(cluster, "run")).State);
     }
 
-    [Theory]
+    [SlowTheory]
     [InlineData(RunState.Running, RunState.Failed)]
     [InlineData(RunState.Cancelling, RunState.Cancelled)]
     public async Task A_run_that_nobody_takes_over_from_a_dead_silo_has_stopped_and_can_be_resumed(RunState written, RunState shown)
@@ -209,7 +209,7 @@ public sealed partial class RunGrainTests
         Assert.Equal(RunState.Cancelling, await atRelease.Task);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task A_run_goes_on_where_the_cluster_falters_before_its_first_stage_is_open()
     {
         await using var cluster = await GrainCluster.Start([new FakeModelHost()], runs: new RunGrainOptions { GoesOnByItself = true });

@@ -65,7 +65,7 @@ public sealed partial class RunGrainTests
         Assert.Equal(3 + 3, cluster.Calls.Begun.Items.Count(c => c.Method is "Play" or "PlayTimed")); // no prompt or tournament twice
     }
 
-    [Fact]
+    [SlowFact]
     public async Task A_grain_that_falls_silent_is_named()
     {
         var gate = new Gate();

@@ -53,7 +53,7 @@ public sealed partial class RunGrainTests
         }
     }
 
-    [Fact]
+    [SlowFact]
     public async Task A_run_at_rest_is_forgotten_and_the_next_in_its_folder_has_later_epochs()
     {
         await using var cluster = await GrainCluster.Start([new FakeModelHost()], runs: Lasting);
@@ -82,7 +82,7 @@ public sealed partial class RunGrainTests
         }
     }
 
-    [Fact]
+    [SlowFact]
     public async Task A_silo_that_lives_is_not_said_to_have_ended()
     {
         await using var cluster = await GrainCluster.Start([new FakeModelHost(), null], runs: Lasting);

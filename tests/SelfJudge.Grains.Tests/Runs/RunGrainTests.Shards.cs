@@ -11,7 +11,7 @@ namespace SelfJudge.Grains.Tests.Runs;
 
 public sealed partial class RunGrainTests
 {
-    [Fact]
+    [SlowFact]
     public async Task A_steps_shards_are_sampled_and_judged_by_all_hosts_and_the_run_ends_the_same()
     {
         FakeModelHost[] hosts = [new("first"), new("second"), new("third")];
@@ -33,7 +33,7 @@ public sealed partial class RunGrainTests
         Assert.All(hosts, h => Assert.Empty(h.Status.Models));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task The_hosts_answer_for_the_evaluation_too_and_the_answers_are_the_same()
     {
         FakeModelHost[] hosts = [new("first"), new("second")];
@@ -99,7 +99,7 @@ public sealed partial class RunGrainTests
         Assert.All(hosts, h => Assert.NotEmpty(h.Shards.Items));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task The_shards_of_a_host_that_fails_in_the_middle_of_a_step_are_computed_by_the_others()
     {
         FakeModelHost alone = new("alone");

@@ -67,7 +67,7 @@ public sealed partial class RunGrainTests : IDisposable
         Assert.Equal(0, RunResult.FromJson((await Run(cluster, "run").GetResult())!).Triplets.StaleRefused);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Cancel_stops_at_a_step_boundary_and_Start_goes_on_to_the_same_end()
     {
         await using var cluster = await GrainCluster.Start();
@@ -92,7 +92,7 @@ public sealed partial class RunGrainTests : IDisposable
         await AssertSameEnd(cluster, recipe, folder);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task A_step_that_fails_fails_the_run_with_its_message_and_Start_resumes()
     {
         await using var cluster = await GrainCluster.Start();
@@ -117,7 +117,7 @@ public sealed partial class RunGrainTests : IDisposable
             (failed.State, failed.Message, failed.Step, failed.CanResume));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Steps_behind_the_last_checkpoint_are_made_again_to_the_same_end()
     {
         await using var cluster = await GrainCluster.Start();

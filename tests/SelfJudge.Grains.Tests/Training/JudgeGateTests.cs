@@ -83,7 +83,7 @@ public sealed class JudgeGateTests : IDisposable
         Assert.Equal(0.6097, check.AccuracyCi95[0], 4);
     }
 
-    [Theory]
+    [SlowTheory]
     [InlineData(StageMethod.OffPolicy, null)]
     [InlineData(StageMethod.Rso, null)]
     [InlineData(StageMethod.Raft, "SFT")]
@@ -111,7 +111,7 @@ public sealed class JudgeGateTests : IDisposable
         Assert.Equal(reward == "RM" ? 1 : 0, check.SwapConsistency); // a reward model sees one response at a time
     }
 
-    [Fact]
+    [SlowFact]
     public async Task A_run_that_goes_on_does_not_measure_again_and_says_the_same()
     {
         await using var cluster = await GrainCluster.Start();
@@ -133,7 +133,7 @@ public sealed class JudgeGateTests : IDisposable
         Assert.Equal(cluster.Host.WeightsOf("whole/Self-Judge"), cluster.Host.WeightsOf("run/Self-Judge"));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Measuring_changes_nothing_of_what_is_trained()
     {
         await using var cluster = await GrainCluster.Start();

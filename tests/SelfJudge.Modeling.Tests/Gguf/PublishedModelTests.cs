@@ -53,7 +53,7 @@ public sealed class PublishedModelTests : GgufTests
         AssertKeys(published, trained);
     }
 
-    [Fact]
+    [SlowFact]
     public void Gemmas_runs_of_spaces_are_spaces_in_llama_cpp_and_in_the_file_read_again()
     {
         const string Text = "a    b";

@@ -40,7 +40,7 @@ public sealed class EveryRowTests : IDisposable
         Assert.Equal(["Write a poem", "Why?"], read.Select(row => row.Prompt[^1].Content));
     }
 
-    [Theory]
+    [SlowTheory]
     [MemberData(nameof(Formats))]
     public async Task Rows_in_are_rows_used_plus_rows_counted(string name)
     {

@@ -24,7 +24,7 @@ public sealed class JsonGrammarTests
           "kind": {"type": "string", "enum": ["leaf", 3]}, "children": {"type": "array", "maxItems": 2, "items": {"$ref": "#"}}}}}}
         """;
 
-    [Theory]
+    [SlowTheory]
     [InlineData(Order)]
     [InlineData(Tree)]
     [InlineData("""{"type": "object"}""")]

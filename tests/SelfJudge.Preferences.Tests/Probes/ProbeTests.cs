@@ -55,7 +55,7 @@ public sealed class ProbeTests
         Assert.Equal(1, ProbeFit.Of(Features, [.. copies.Select((pair, i) => pair with { Prompt = $"{i}" })])!.Accuracy);
     }
 
-    [Fact]
+    [SlowFact]
     public void Random_labels_rarely_pass_for_better_than_chance() =>
         Assert.InRange(Enumerable.Range(0, 100).Count(_ =>
             new Probe { Preference = ProbeFit.Of(Features, Pairs(60, strength: 0)) }.Agreement()!.Value.Accuracy.Low > 0.5), 0, 15);

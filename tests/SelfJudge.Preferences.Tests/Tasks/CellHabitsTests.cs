@@ -1,6 +1,7 @@
 using SelfJudge.Preferences.Faithfulness;
 using SelfJudge.Preferences.Records;
 using SelfJudge.Preferences.Tasks;
+using SelfJudge.Tests.Shared;
 
 namespace SelfJudge.Preferences.Tests.Tasks;
 
@@ -12,7 +13,7 @@ public sealed class CellHabitsTests
 
     public static MatrixTheoryData<string, int> Sheets => new(Trade.All.Keys, [1, 2, 3]);
 
-    [Theory, MemberData(nameof(Sheets))]
+    [SlowTheory, MemberData(nameof(Sheets))]
     public void Changing_any_stated_value_raises_the_cost(string name, int seed)
     {
         var trade = Trade.All[name];
