@@ -16,9 +16,6 @@ internal static unsafe class MatrixProduct
     // Elements of the rows that are multiplied with one panel after the other: they stay in the second-level cache too.
     private const int RowBlockElements = 192 * 576;
 
-    // Rows that begin a multiple of so many floats apart drive each other out of the caches, so a slab of them is copied first.
-    private const int CacheWay = 1024, MostCopiedRows = 512;
-
     // Whole tiles, for both widths of vectors.
     private const int RowUnit = 24;
 
@@ -105,20 +102,12 @@ internal static unsafe class MatrixProduct
     {
         var (stretch, slab) = Stretches(b.Rows);
         var size = PackedMatrix.PanelWords(slab, b.IsNarrow);
-        var copies = a.RowStride % CacheWay == 0 && a.Rows <= MostCopiedRows && b.Columns >= 4 * PackedMatrix.PanelColumns;
-        var copyStride = copies ? Simd.RoundUp(slab, 2 * Simd.Lanes) + Simd.Lanes : 0;
-        var scratch = Scratch.Open(size + a.Rows * copyStride);
-        var panel = (uint*)scratch.Take(size);
-        var copy = new MatrixView(scratch.Take(a.Rows * copyStride), a.Rows, slab, copyStride);
+        var memory = new SlabMemory(a, slab, b.Columns, size);
+        var panel = memory.Panel;
         for (var k = 0; k < b.Rows; k += slab)
         {
             Progress.Advance();
-            var left = a.Part(0, k, a.Rows, Math.Min(slab, b.Rows - k));
-            if (copies)
-            {
-                left.CopyTo(copy);
-                left = copy.Part(0, 0, left.Rows, left.Columns);
-            }
+            var left = memory.SlabAt(k);
             for (var j = 0; j < b.Columns; j += PackedMatrix.PanelColumns)
             {
                 PackedMatrix.PackPanel(Source(k, j), panel, prefetches: false);

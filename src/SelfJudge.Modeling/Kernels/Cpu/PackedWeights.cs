@@ -72,19 +72,18 @@ internal sealed unsafe class PackedWeights(int outputs, int inputs, bool isFloat
     private void Backward(MatrixView dY, int firstColumn, MatrixView dX)
     {
         var stretch = MatrixProduct.Stretches(outputs).Length;
-        var size = stretch * Columns;
-        var panel = Scratch.Open(size).Take(size);
+        var memory = new SlabMemory(dY, stretch, dX.Columns, stretch * Columns);
         for (var k = 0; k < outputs; k += stretch)
         {
             Progress.Advance();
-            var left = dY.Part(0, k, dY.Rows, Math.Min(stretch, outputs - k));
+            var left = memory.SlabAt(k);
             for (var j = 0; j < dX.Columns; j += Columns)
             {
-                Turn(k, k + left.Columns, firstColumn + j, panel);
+                Turn(k, k + left.Columns, firstColumn + j, (float*)memory.Panel);
                 var next = j + Columns < dX.Columns ? Ahead(k, stretch, firstColumn + j + Columns)
                     : Ahead(k + stretch, stretch, firstColumn);
                 var target = dX.From(0, j);
-                new PanelProduct((uint*)panel, isNarrow: false, stretch, next)
+                new PanelProduct(memory.Panel, isNarrow: false, stretch, next)
                     .Multiply(left, target, 1f, k == 0 ? default : target);
             }
         }
