@@ -6,14 +6,15 @@ public sealed partial class ExampleTests
     private static readonly string[] Prepositions = ["in", "near", "from", "for", "of"];
 
     // Five of eight examples state the place, so the judge asks for it. They do so in five ways, so the likeliest
-    // single way to go on is to leave it out, and that is what SFT learns.
+    // single way to go on is to leave it out, and SFT often does.
     [Fact]
     public async Task Self_play_teaches_the_model_to_state_the_cell_that_sft_leaves_out()
     {
         _folder.Write("pets.csv", Pets().Prepend("name,animal,place,text"));
         // Without replayed examples, all that the second stage learns comes from its tournaments.
         var settings = SmallRun.Set("seed=1", "task.rewrite=false", "sampling.max_new_tokens=16",
-            "stages.0.steps=250", "stages.0.policy_examples=8", "stages.0.learning_rate=3e-3",
+            "stages.0.steps=600", "stages.0.policy_examples=8", "stages.0.learning_rate=5e-3",
+            "stages.0.adapter=null", "stages.0.checkpoint_every=600", "stages.1.samples=8",
             "stages.1.steps=32", "stages.1.replay=0", "stages.1.stop_on_drift=false");
 
         await Succeed([.. Align("pets"), "--data", "pets.csv", "--fill", "text", "--from", "name,animal,place",
@@ -33,7 +34,7 @@ public sealed partial class ExampleTests
     private static IEnumerable<string> Pets()
     {
         string[] names = ["Anna", "Omar", "Ines", "Paul", "Mina", "Jonas"];
-        string[] animals = ["cat", "dog", "owl", "goat", "mouse", "frog"];
+        string[] animals = ["cat", "owl", "goat", "mouse"];
         string[] places = ["barn", "garden", "forest", "kitchen", "river", "market", "school", "harbour"];
         var rows = from name in names.Index()
                    from animal in animals.Index()

@@ -21,7 +21,7 @@ public sealed class GraderTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [Fact]
+    [SlowFact]
     public async Task A_model_learns_what_a_grader_rewards_and_the_run_measures_it()
     {
         var printed = await Succeed([.. Train("run", "--grader", "regex:e", "--grader", "{name: never, check: exact, weight: 2}"),
