@@ -50,11 +50,17 @@ internal sealed class HostPrefixes(ModelHostOptions options, Func<bool> trains)
 
     public void Release() => KeepOnlyFor([]);
 
+    // A long batch fills any cache with prompts that never return, so a small model's must not outgrow its weights.
+    internal static long UsualBytes(DecoderConfig config, long freeBytes)
+    {
+        var weights = ParameterLayout.Of(config).Size * sizeof(float);
+        return Math.Min(KvCache.BytesOf(config, 1, UsualTokens), Math.Min(weights, freeBytes / PartOfFreeMemory));
+    }
+
     private static string ShapeOf(DecoderConfig config) =>
         string.Join(' ', config.AttentionLayers.Select(layer => config.HeadsOf(layer).KeyValueWidth));
 
     // Training's memory is planned, and each of its steps empties the cache anyway.
     private long BytesFor(DecoderConfig config) => options.StatesPrefixCacheBytes || trains() ? options.PrefixCacheBytes
-        : Math.Max(options.PrefixCacheBytes,
-            Math.Min(KvCache.BytesOf(config, 1, UsualTokens), (SystemMemory.Available ?? 0) / PartOfFreeMemory));
+        : Math.Max(options.PrefixCacheBytes, UsualBytes(config, SystemMemory.Available ?? 0));
 }

@@ -116,7 +116,8 @@ public sealed record ModelHostOptions
 
     /// <summary>
     /// The memory on a CPU for caching the keys and values of earlier sequences' prefixes. If it is not set, a host that does not train
-    /// uses more than the default: enough for 32,768 tokens, up to an eighth of the free memory.
+    /// uses more than the default: enough for 32,768 tokens, up to an eighth of the free memory and the size of the
+    /// model's weights in float32.
     /// </summary>
     public long PrefixCacheBytes { get => _prefixCacheBytes ?? 64 << 20; init => _prefixCacheBytes = value; }
 

@@ -40,6 +40,14 @@ public sealed class ModelStoreTests
     }
 
     [Fact]
+    public void The_prefix_cache_outgrows_neither_the_weights_nor_its_share_of_the_memory()
+    {
+        using var weights = TestModels.Weights(Config);
+        Assert.Equal(weights.Buffer.Flat.NumberOfElements * sizeof(float), HostPrefixes.UsualBytes(Config, 1L << 40));
+        Assert.Equal(100, HostPrefixes.UsualBytes(Config, 800));
+    }
+
+    [Fact]
     public async Task A_head_is_trained_as_what_it_was_opened_as()
     {
         using var host = await Host();
