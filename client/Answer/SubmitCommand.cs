@@ -103,6 +103,8 @@ internal sealed class SubmitCommand
         var form = AnswerFile.FormOf(file, parse.GetValue(_short));
         using var prompts = await PromptFile.Open(parse.GetValue(_prompts)!, parse.GetValue(_columns), cancellation);
         var resolved = new Lazy<SubmittedModel>(() => ModelOf(parse, graders));
+        if (parse.GetValue(_model) is { } named && LocalPaths.IsMissing(named))
+            throw NamedModel.Unknown(named, _model.Name);
         // A task's model knows the columns. Any other model is fetched only for a file that can be read.
         if (NamedModel.HasTask(parse.GetValue(_model)))
             prompts.Taught = resolved.Value.Taught();

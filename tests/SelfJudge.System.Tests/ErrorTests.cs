@@ -132,19 +132,27 @@ public sealed partial class ErrorTests : IDisposable
             """{"question": "what colour is it ?"}""");
         await AssertFails($"{prompts}:2: the row has no \"prompt\"; it has \"question\""
             + "; --columns prompt=NAME takes another column", "submit",
-            prompts, "--model", _folder["model"], "--out", Run);
+            prompts, "--model", Model(), "--out", Run);
         await AssertFails($"{prompts}:2: the row has no \"prompt\"; it has \"question\""
             + "; --columns prompt=NAME takes another column", "train",
             "--recipe", SmallRun.Recipe("self-judge-trial.yaml"), "--model", Model(), "--set", $"data.prompts={prompts}", "--out", Run);
         _folder.Write("prompts.jsonl", """{"prompt": "where does the dog live ?""");
-        await AssertFails($"{prompts}:1: *", "submit", prompts, "--model", _folder["model"], "--out", Run);
+        await AssertFails($"{prompts}:1: *", "submit", prompts, "--model", Model(), "--out", Run);
+    }
+
+    [Fact]
+    public async Task A_mistyped_model_is_named_before_the_sheet_whose_columns_it_would_know()
+    {
+        var sheet = _folder.Write("plants.csv", "name,plant,label", "Echo,rose,");
+        await AssertFails("--model nursry: there is no such folder or run*",
+            "submit", sheet, "--model", "nursry", "--out", Run);
     }
 
     [Fact]
     public async Task An_empty_file_of_prompts_is_named()
     {
         var prompts = _folder.Write("prompts.jsonl");
-        await AssertFails($"{prompts}: holds no rows", "submit", prompts, "--model", _folder["model"], "--out", Run);
+        await AssertFails($"{prompts}: holds no rows", "submit", prompts, "--model", Model(), "--out", Run);
         await AssertFails($"{prompts}: holds no rows", "train", "--recipe", SmallRun.Recipe("self-judge-trial.yaml"), "--model", Model(),
             "--set", $"data.prompts={prompts}", "--out", Run);
     }

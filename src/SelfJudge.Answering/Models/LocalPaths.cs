@@ -23,6 +23,10 @@ internal static class LocalPaths
             _ => OfFile(named),
         };
 
+    /// <summary>Whether a model's name leads neither to something on this disk nor to the hub.</summary>
+    public static bool IsMissing(string named) => OnHub(named) is null && RunNames.TryFind(named) is null
+        && !Path.Exists(CheckpointExport.FolderOf(named) ?? named);
+
     /// <summary>The folder of a GGUF file; any other path stays.</summary>
     public static string OfFile(string path) => IsGguf(path) && File.Exists(path) ? GgufFolder.Of(path) : path;
 
