@@ -54,7 +54,8 @@ internal static class ClusterCommand
                 Console.WriteLine($"warning: {warning}");
             Console.WriteLine(jobs.Length == 0 ? "no job is active" : "active jobs:");
             foreach (var job in jobs)
-                Console.WriteLine($"  {job.Id}: {job.Activity}, {job.Done}/{job.Total}");
+                Console.WriteLine($"  {job.Id}: {job.Activity}, {job.Done}/{job.Total}"
+                    + (job.Waiting is null ? "" : $", {job.Waiting}"));
             if (pages is not null)
                 Console.WriteLine($"pages: {pages}");
         });
