@@ -29,6 +29,8 @@ internal static class RemoveCommands
         {
             // All are checked before the first is touched.
             var folders = parse.GetValue(runs)!.Select(RunNames.Find).DistinctBy(run => run.Id).ToList();
+            foreach (var run in keepsResult ? [] : folders)
+                await StoredRunStates.Release(run, cluster.Named(parse));
             var removals = folders.ConvertAll(run => new RunRemoval(run, keepsResult));
             var clusters = keepsResult ? [] : StoredRunStates.ClustersOf(folders, cluster.Named(parse));
             var served = await StoredRunStates.Served(clusters);

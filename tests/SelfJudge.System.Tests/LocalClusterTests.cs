@@ -175,7 +175,6 @@ public sealed class LocalClusterTests : IAsyncDisposable
         Assert.Equal("no local cluster is up\n", await Succeed("cluster", "down"));
     }
 
-    // A process that has ended stays listed until its parent has looked at it.
     [SlowFact]
     public async Task With_access_tokens_only_those_who_may_submit_edit_and_teach()
     {
@@ -197,6 +196,40 @@ public sealed class LocalClusterTests : IAsyncDisposable
             }
     }
 
+    [SlowTheory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_run_that_a_page_has_started_is_found_by_consoles_and_can_be_deleted_once_cancelled(bool byPage)
+    {
+        var run = _folder["run"];
+        await using (var first = _folder.StartClient(SmallRun.Train(run, SmallRun.Set("stages.JSFT.steps=100000"))))
+        {
+            await first.Until(() => SmallRun.NewestCheckpoint(run) > 0, "a checkpoint");
+            await first.Kill();
+        }
+        await Succeed("cluster", "up", "--silos", "1", "--detach", "--port", "0");
+        using var http = new HttpClient { BaseAddress = new((string)State["pages"]!) };
+        http.DefaultRequestHeaders.Add("X-Requested-With", "test");
+
+        await Post("resume");
+        Assert.DoesNotContain("stopped", await Succeed("show", run), StringComparison.Ordinal);
+        var second = await _folder.Client("resume", run);
+        Assert.Contains("is executing run run", second.Errors, StringComparison.Ordinal);
+        var early = await _folder.Client("runs", "delete", run);
+        Assert.Contains("is under way", early.Errors, StringComparison.Ordinal);
+
+        await Succeed("cancel", run);
+        await (byPage ? Post("delete") : Succeed("runs", "delete", run));
+        Assert.False(Directory.Exists(run));
+
+        async Task Post(string verb)
+        {
+            using var reply = await http.PostAsync($"/runs/run/{verb}", null);
+            Assert.True(reply.IsSuccessStatusCode, await reply.Content.ReadAsStringAsync());
+        }
+    }
+
+    // A process that has ended stays listed until its parent has looked at it.
     private static bool IsRunning(int process)
     {
         Needs.Linux("/proc");

@@ -54,6 +54,24 @@ internal static class StoredRunStates
             }
     }
 
+    /// <summary>Asks a run's cluster whether it has stopped the run. A stranger's cluster is not asked.</summary>
+    public static async Task Release(RunFolder run, ClusterAddress? named)
+    {
+        var known = ClustersOf([run], named).Concat(LocalCluster.State is null ? [] : [ClusterAddress.Local(null)]);
+        if (File.Exists(run.Result) || known.FirstOrDefault(one => RunAddress.Names(run, one)) is not { } cluster)
+            return;
+        try
+        {
+            await using var session = await Session.Connect(cluster);
+            var status = await cluster.AskRun(run.Id, session.Grains.GetGrain<IRunGrain>(run.Id).GetStatus);
+            RunAddress.Release(run, cluster, status);
+        }
+        catch (Exception e) when (Failures.Explain(e) is not null)
+        {
+            // The run then counts as under way, and the refusal to remove it says what to do.
+        }
+    }
+
     /// <summary>Tells the local cluster of the runs that were deleted while it was down.</summary>
     public static async Task CatchUp(IGrainFactory grains)
     {

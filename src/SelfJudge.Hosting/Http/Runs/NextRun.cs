@@ -24,9 +24,7 @@ internal sealed class NextRun(HttpContext http, RunCatalog catalog, ServerOption
 
     public async Task<IResult> Begin(Recipe recipe)
     {
-        await RunsEndpoint.Begin(recipe, Folder, http, _grains);
-        if (catalog.IsLocalCluster)
-            KnownRuns.Note(Folder);
+        await RunsEndpoint.Begin(recipe, Folder, http, _grains, options);
         return Results.Accepted($"/runs/{Uri.EscapeDataString(Folder.Id)}", new { run = Folder.Id });
     }
 

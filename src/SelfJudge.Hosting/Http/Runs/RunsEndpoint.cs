@@ -9,6 +9,7 @@ using SelfJudge.Answering;
 using SelfJudge.Grains.Runs;
 using SelfJudge.Hosting.Access;
 using SelfJudge.Hosting.Clustering;
+using SelfJudge.Hosting.Sessions;
 using SelfJudge.Preferences.Recipes;
 using SelfJudge.Preferences.Serialization;
 using SelfJudge.Runs.Folders;
@@ -46,10 +47,11 @@ internal static partial class RunsEndpoint
 
         var submitting = app.Private(AccessRole.Submit, options);
         submitting.MapPost("/runs/{run}/cancel", Cancel);
-        submitting.MapPost("/runs/{run}/resume", Resume);
+        submitting.MapPost("/runs/{run}/resume", (string run, HttpContext context, RunCatalog runs) =>
+            Resume(run, context, runs, options));
         if (options.Tokens is not null)
-            submitting.MapPost("/runs", (NewRun run, HttpContext context, IGrainFactory grains, ILogger<NewRun> audit) =>
-                Begin(run, CallerOf(context), grains, audit));
+            submitting.MapPost("/runs", (NewRun run, HttpContext context, IGrainFactory grains) =>
+                Begin(run, context, grains, options));
         foreach (var verb in new[] { "prune", "delete" })
             app.Private(AccessRole.Administer, options).MapPost($"/runs/{{run}}/{verb}",
                 async (string run, HttpContext context, RunCatalog runs, ILogger<NewRun> audit) =>
@@ -57,6 +59,7 @@ internal static partial class RunsEndpoint
                     var (found, caller) = (await runs.Find(run), CallerOf(context));
                     if (found.IsLive)
                         throw new RunFolderException($"run {run} is under way: cancel it first");
+                    RunAddress.Release(found.Folder, ClusterAddress.Of(options), found.Status);
                     var removal = new RunRemoval(found.Folder, keepsResult: verb == "prune");
                     ServedRuns.CheckNotServed(found.Folder, removal.Removes,
                         [.. ServedRuns.Local(), .. await runs.Served()]);
@@ -70,17 +73,31 @@ internal static partial class RunsEndpoint
     }
 
     /// <summary>Starts a run within its caller's quota.</summary>
-    public static Task<IResult> Begin(Recipe recipe, RunFolder folder, HttpContext context, IGrainFactory grains) =>
-        Begin(new NewRun(RecipeFile.Render(recipe), folder.Path), CallerOf(context), grains,
-            context.RequestServices.GetRequiredService<ILogger<NewRun>>());
+    public static Task<IResult> Begin(Recipe recipe, RunFolder folder, HttpContext context, IGrainFactory grains,
+        ServerOptions options) => Begin(new NewRun(RecipeFile.Render(recipe), folder.Path), context, grains, options);
 
-    private static async Task<IResult> Begin(NewRun run, Caller caller, IGrainFactory grains, ILogger audit)
+    private static async Task<IResult> Begin(NewRun run, HttpContext context, IGrainFactory grains,
+        ServerOptions options)
     {
+        var caller = CallerOf(context);
+        var audit = context.RequestServices.GetRequiredService<ILogger<NewRun>>();
         if (!Path.IsPathFullyQualified(run.Folder))
             throw new RefusedException($"folder: '{run.Folder}' depends on the silo's current directory: write an absolute path");
         var id = await grains.GetGrain<ICallerGrain>(caller.Name).Start(new RunRequest(run.Recipe, run.Folder), caller.Quota);
         LogBegan(audit, caller.Name, id, run.Folder);
+        LeaveAddress(new RunFolder(run.Folder), options);
         return Results.Json(new { run = id }, statusCode: StatusCodes.Status202Accepted);
+    }
+
+    // Without an address, a console would take the run for stopped, and could execute it a second time.
+    private static void LeaveAddress(RunFolder folder, ServerOptions options)
+    {
+        if (options.IsSupervised)
+            KnownRuns.Note(folder);
+        var cluster = ClusterAddress.Of(options);
+        // This silo may not see the folder. An address that a console has left also names its certificates.
+        if (RunMarker.IsRun(folder) && !RunAddress.Names(folder, cluster))
+            new RunAddress(folder.Id, RunAddress.Elsewhere, cluster, "").Write(folder);
     }
 
     public static object Described(RunEntry run) => new
@@ -95,14 +112,13 @@ internal static partial class RunsEndpoint
         message = run.Status.Message,
     };
 
-    private static async Task<IResult> Resume(string run, HttpContext context, RunCatalog runs, ILogger<NewRun> audit)
+    private static async Task<IResult> Resume(string run, HttpContext context, RunCatalog runs, ServerOptions options)
     {
         var folder = (await runs.Find(run)).Folder;
         if (!runs.TakesRuns || File.Exists(folder.Result) || RunHolder.Of(folder) is { IsCluster: false })
             throw new RunFolderException(
                 $"run {run} cannot be resumed here; try: selfjudge resume {ShellWord.Of(folder.Path)}");
-        var recipe = RecipeFile.Render(folder.LoadRecipe());
-        return await Begin(new NewRun(recipe, folder.Path), CallerOf(context), runs.Grains!, audit);
+        return await Begin(folder.LoadRecipe(), folder, context, runs.Grains!, options);
     }
 
     private static async Task<IResult> Cancel(string run, HttpContext context, RunCatalog runs, ILogger<NewRun> audit)

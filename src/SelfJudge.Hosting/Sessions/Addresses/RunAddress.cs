@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Text.Json;
+using SelfJudge.Abstractions;
 using SelfJudge.CommandLine;
 using SelfJudge.Modeling.Files;
 using SelfJudge.Preferences.Data;
@@ -43,6 +44,17 @@ internal sealed record RunAddress(string RunId, int ProcessId, ClusterAddress? C
         {
             return null;
         }
+    }
+
+    /// <summary>Whether a run's folder names this cluster. It still does after a cancellation or a failure.</summary>
+    public static bool Names(RunFolder folder, ClusterAddress cluster) =>
+        Find(folder) is { ProcessId: Elsewhere } address && $"{address.Cluster}" == $"{cluster}";
+
+    /// <summary>Removes a cluster's address from a run that it has stopped, so that the run can be deleted.</summary>
+    public static void Release(RunFolder folder, ClusterAddress cluster, RunStatus status)
+    {
+        if (status.State is RunState.Cancelled or RunState.Failed && Names(folder, cluster))
+            BusyFiles.Delete(folder.Address);
     }
 
     private static bool IsAlive(int process)

@@ -55,6 +55,14 @@ internal sealed record ClusterAddress(IPEndPoint? Gateway, ClusterStore? Store, 
         return Parse(local.Cluster) with { Tls = tls ?? local.Tls };
     }
 
+    /// <summary>Where consoles find a silo's cluster.</summary>
+    public static ClusterAddress Of(ServerOptions silo) => silo switch
+    {
+        { IsSupervised: true } when LocalCluster.State is { } local => Parse(local.Cluster) with { Tls = local.Tls },
+        { Store: { } store } => new(null, store, silo.ClusterId),
+        _ => new(new IPEndPoint(silo.Advertise ?? silo.Listen, silo.GatewayPort), null),
+    };
+
     /// <summary>Reads <c>--cluster</c>: HOST:PORT, or the like of redis://HOST:PORT/CLUSTER-ID.</summary>
     /// <exception cref="UserError">The gateway's host is unknown.</exception>
     public static ClusterAddress Parse(string text)
