@@ -74,7 +74,9 @@ internal sealed class HostPool(IGrainFactory grains, IReadOnlyList<ModelReferenc
                 doing.Ignore();
             }
             // A host that is back has no models. All of them may be away for a moment.
+            // A cancellation that the caller did not ask for is a lost call too.
             catch (Exception e) when ((e is OrleansException or UnknownModelException or EnumerationAbortedException
+                || e is OperationCanceledException && !cancellation.IsCancellationRequested
                 || e is UserError && attempt > 0 || e is DeviceFailedException && hosts.Count > 1)
                 && TimeProvider.System.GetElapsedTime(since ??= TimeProvider.System.GetTimestamp()) < Patience)
             {

@@ -109,7 +109,9 @@ internal sealed class BatchExecution(string id, StoredFile input, BatchPlan plan
                 throw new UserError($"the cluster's store no longer has all of {input.Name}: submit its prompts "
                     + $"{Progress.Done + 1} to {input.Lines} as a new batch");
             }
-            catch (Exception e) when (Failures.Classify(e).IsTransient || cancellation.IsCancellationRequested)
+            // Only Stop cancels the batch, through the delay below. Any other cancelled call is repeated.
+            catch (Exception e) when (Failures.Classify(e).IsTransient || e is OperationCanceledException
+                || cancellation.IsCancellationRequested)
             {
                 _work = null;
                 if (e is not NoModelHostException && !cancellation.IsCancellationRequested)

@@ -113,6 +113,24 @@ public sealed class BatchGrainTests : IDisposable
     }
 
     [Fact]
+    public async Task Work_that_is_cancelled_is_repeated_unless_its_caller_has_cancelled_it()
+    {
+        await using var silo = await Start(hasHost: true);
+        using var hosts = new HostPool(silo.Grains, [], []);
+        await hosts.Open();
+        var cancelled = new CancellationToken(canceled: true);
+        var attempts = 0;
+
+        Assert.Equal(2, await hosts.Run(0, CancelledAtFirst, CancellationToken.None));
+        attempts = 0;
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => hosts.Run(0, CancelledAtFirst, cancelled));
+        Assert.Equal(1, attempts);
+
+        Task<int> CancelledAtFirst(string host) =>
+            ++attempts == 1 ? Task.FromCanceled<int>(cancelled) : Task.FromResult(attempts);
+    }
+
+    [Fact]
     public async Task A_second_cluster_is_kept_off_the_storage()
     {
         await using var first = await Start(hasHost: false);
