@@ -116,8 +116,7 @@ public sealed partial class RunGrain
                 await _execution.Run();
                 return;
             }
-            catch (Exception e) when (options.GoesOnByItself && !_execution.IsAbandoned && (e is OrleansException || _execution.IsUnderWay
-                && e is TimeoutException or StageLeftException or UnknownModelException or FencedException))
+            catch (Exception e) when (options.GoesOnByItself && !_execution.IsAbandoned && IsInterruption(e))
             {
                 var ended = _execution!;
                 if (ended.HasAdvanced || options.IsStoreAway())
@@ -143,6 +142,11 @@ public sealed partial class RunGrain
                     _execution.Cancel();
             }
     }
+
+    // A user's cancellation ends the execution without an exception, so any other cancelled call is a lost one.
+    private bool IsInterruption(Exception e) =>
+        e is OrleansException || _execution!.IsUnderWay && e is TimeoutException or OperationCanceledException
+            or StageLeftException or UnknownModelException or FencedException;
 
     // A living silo loses an activation too, if the directory's entry for it was on a silo that died.
     private string CauseOfLeaving(string silo) =>

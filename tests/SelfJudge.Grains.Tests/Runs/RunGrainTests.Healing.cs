@@ -46,6 +46,27 @@ public sealed partial class RunGrainTests
     [SlowTheory]
     [InlineData(true)]
     [InlineData(false)]
+    public async Task A_run_goes_on_after_a_call_is_cancelled_that_its_user_did_not_cancel(bool isInEvaluation)
+    {
+        await using var cluster = await GrainCluster.Start([new FakeModelHost()],
+            runs: new RunGrainOptions { GoesOnByItself = true });
+        var calls = 0;
+        Task CancelOnce(bool isDue) =>
+            isDue && Interlocked.Increment(ref calls) == 1 ? throw new TaskCanceledException() : Task.CompletedTask;
+        if (isInEvaluation)
+            cluster.Host.OnSample = call =>
+                CancelOnce(call.Cohort?.Key.Contains("//evaluation/", StringComparison.Ordinal) == true);
+        else
+            cluster.Host.OnStep = version => CancelOnce(version == 2);
+        var recipe = TestRuns.SelfJudge() with { Evaluation = new EvaluationRecipe { Baseline = TestRuns.Stage } };
+
+        Assert.Equal(RunState.Completed, (await Complete(cluster, "run", recipe)).State);
+        Assert.Single(RunResult.FromJson((await Run(cluster, "run").GetResult())!).Interruptions);
+    }
+
+    [SlowTheory]
+    [InlineData(true)]
+    [InlineData(false)]
     public async Task The_evaluation_goes_on_by_itself_where_a_model_host_is_gone_or_back_without_its_models(bool isBack)
     {
         await using var cluster = await GrainCluster.Start([new FakeModelHost()], runs: new RunGrainOptions { GoesOnByItself = true },
