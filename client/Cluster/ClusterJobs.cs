@@ -62,6 +62,9 @@ internal sealed class ClusterJobs(ClusterAddress cluster, Action<string> say)
         {
             await ResumeRuns(grains);
             await cluster.Ask(() => Task.WhenAll(batches.Select(batch => batch.Pause(TimeSpan.Zero))));
+            // A temporary address has gone with the pause.
+            foreach (var run in await ActiveRuns(grains))
+                await RunAddress.WriteTemporary(new(run.Folder), cluster, grains.GetGrain<IRunGrain>(run.RunId));
         }
     });
 

@@ -29,9 +29,12 @@ internal static class RemoveCommands
         {
             // All are checked before the first is touched.
             var folders = parse.GetValue(runs)!.Select(RunNames.Find).DistinctBy(run => run.Id).ToList();
-            foreach (var run in keepsResult ? [] : folders)
-                await StoredRunStates.Release(run, cluster.Named(parse));
-            var removals = folders.ConvertAll(run => new RunRemoval(run, keepsResult));
+            var removals = new List<RunRemoval>();
+            foreach (var run in folders)
+            {
+                var isStale = !keepsResult && await StoredRunStates.HasStaleAddress(run, cluster.Named(parse));
+                removals.Add(new RunRemoval(run, keepsResult, isStale));
+            }
             var clusters = keepsResult ? [] : StoredRunStates.ClustersOf(folders, cluster.Named(parse));
             var served = await StoredRunStates.Served(clusters);
             foreach (var (run, removal) in folders.Zip(removals))

@@ -219,6 +219,8 @@ public sealed class LocalClusterTests : IAsyncDisposable
         Assert.Contains("is under way", early.Errors, StringComparison.Ordinal);
 
         await Succeed("cancel", run);
+        if (!byPage)
+            await Succeed("cluster", "down");
         await (byPage ? Post("delete") : Succeed("runs", "delete", run));
         Assert.False(Directory.Exists(run));
 
@@ -227,6 +229,21 @@ public sealed class LocalClusterTests : IAsyncDisposable
             using var reply = await http.PostAsync($"/runs/run/{verb}", null);
             Assert.True(reply.IsSuccessStatusCode, await reply.Content.ReadAsStringAsync());
         }
+    }
+
+    [SlowFact]
+    public async Task A_detached_run_can_be_deleted_once_cancelled_and_a_dry_run_keeps_its_address()
+    {
+        var run = _folder["run"];
+        await Succeed("cluster", "up", "--silos", "1", "--detach", "--port", "0");
+        var train = SmallRun.Train(run, SmallRun.Set("stages.JSFT.steps=100000"));
+        await Succeed([.. train, "--cluster", "local", "--detach"]);
+        await Succeed("cancel", run);
+
+        await Succeed("runs", "delete", run, "--dry-run");
+        Assert.True(File.Exists(Path.Combine(run, "silo.json")));
+        await Succeed("runs", "delete", run);
+        Assert.False(Directory.Exists(run));
     }
 
     // A process that has ended stays listed until its parent has looked at it.

@@ -204,6 +204,8 @@ public sealed partial class RunGrain([PersistentState("run")] IPersistentState<R
         // The same recipe would again produce a value that is not finite, or a judge that fails its gate.
         (state.State.State, state.State.Message, state.State.IsRecipesFault) =
             (reached, failure?.Message, failure is JudgeGateException or ArithmeticException);
+        if (reached is not (RunState.Running or RunState.Cancelling))
+            RunHolder.RemoveTemporary(new RunFolder(state.State.Request!.Folder));
         return _recording = WriteAfter(_recording);
     }
 

@@ -55,20 +55,21 @@ internal static class StoredRunStates
     }
 
     /// <summary>Asks a run's cluster whether it has stopped the run. A stranger's cluster is not asked.</summary>
-    public static async Task Release(RunFolder run, ClusterAddress? named)
+    public static async Task<bool> HasStaleAddress(RunFolder run, ClusterAddress? named)
     {
         var known = ClustersOf([run], named).Concat(LocalCluster.State is null ? [] : [ClusterAddress.Local(null)]);
         if (File.Exists(run.Result) || known.FirstOrDefault(one => RunAddress.Names(run, one)) is not { } cluster)
-            return;
+            return false;
         try
         {
             await using var session = await Session.Connect(cluster);
             var status = await cluster.AskRun(run.Id, session.Grains.GetGrain<IRunGrain>(run.Id).GetStatus);
-            RunAddress.Release(run, cluster, status);
+            return RunAddress.IsStale(run, cluster, status);
         }
         catch (Exception e) when (Failures.Explain(e) is not null)
         {
             // The run then counts as under way, and the refusal to remove it says what to do.
+            return false;
         }
     }
 

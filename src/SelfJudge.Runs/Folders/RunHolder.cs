@@ -8,6 +8,8 @@ namespace SelfJudge.Runs.Folders;
 /// <param name="Pages">The pages of the executing process; null if a cluster executes the run, or the process has none yet.</param>
 public sealed record RunHolder(bool IsCluster, Uri? Pages)
 {
+    internal const string TemporaryKey = "temporary";
+
     /// <summary>Null if nobody executes the run.</summary>
     public static RunHolder? Of(RunFolder folder)
     {
@@ -25,6 +27,22 @@ public sealed record RunHolder(bool IsCluster, Uri? Pages)
             or FormatException or ArgumentException)
         {
             return null; // The file or its process is gone.
+        }
+    }
+
+    /// <summary>Removes an address that was meant to last only until the run stops.</summary>
+    internal static void RemoveTemporary(RunFolder folder)
+    {
+        try
+        {
+            if (File.Exists(folder.Address)
+                && JsonElement.Parse(BusyFiles.ReadAllText(folder.Address)).TryGetProperty(TemporaryKey, out _))
+                BusyFiles.Delete(folder.Address);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or JsonException
+            or InvalidOperationException)
+        {
+            // Consoles then ask the cluster, as they do about a detached run.
         }
     }
 }

@@ -15,12 +15,16 @@ public sealed class RunRemoval
 
     /// <param name="keepsResult">True to prune: the final model, its base, the figures and the report stay.</param>
     /// <exception cref="RunFolderException">The folder is not a run, or the run is active or has no result to keep.</exception>
-    public RunRemoval(RunFolder run, bool keepsResult)
+    public RunRemoval(RunFolder run, bool keepsResult) : this(run, keepsResult, hasStaleAddress: false)
+    {
+    }
+
+    internal RunRemoval(RunFolder run, bool keepsResult, bool hasStaleAddress)
     {
         if (!RunMarker.IsRun(run))
             throw new RunFolderException($"no run was started in {run.Path}, so nothing there is removed");
         RunMarker.Check(run, RunMarker.Run);
-        if (RunHolder.Of(run) is { } holder)
+        if (!hasStaleAddress && RunHolder.Of(run) is { } holder)
             throw new RunFolderException($"run {run.Name} is under way: cancel it first"
                 + (holder.IsCluster ? $"; if its cluster no longer executes it, remove {run.Address}" : ""));
         if (keepsResult && !File.Exists(run.Result))

@@ -59,8 +59,8 @@ internal static partial class RunsEndpoint
                     var (found, caller) = (await runs.Find(run), CallerOf(context));
                     if (found.IsLive)
                         throw new RunFolderException($"run {run} is under way: cancel it first");
-                    RunAddress.Release(found.Folder, ClusterAddress.Of(options), found.Status);
-                    var removal = new RunRemoval(found.Folder, keepsResult: verb == "prune");
+                    var isStale = RunAddress.IsStale(found.Folder, ClusterAddress.Of(options), found.Status);
+                    var removal = new RunRemoval(found.Folder, keepsResult: verb == "prune", isStale);
                     ServedRuns.CheckNotServed(found.Folder, removal.Removes,
                         [.. ServedRuns.Local(), .. await runs.Served()]);
                     if (verb == "delete")
@@ -85,19 +85,11 @@ internal static partial class RunsEndpoint
             throw new RefusedException($"folder: '{run.Folder}' depends on the silo's current directory: write an absolute path");
         var id = await grains.GetGrain<ICallerGrain>(caller.Name).Start(new RunRequest(run.Recipe, run.Folder), caller.Quota);
         LogBegan(audit, caller.Name, id, run.Folder);
-        LeaveAddress(new RunFolder(run.Folder), options);
-        return Results.Json(new { run = id }, statusCode: StatusCodes.Status202Accepted);
-    }
-
-    // Without an address, a console would take the run for stopped, and could execute it a second time.
-    private static void LeaveAddress(RunFolder folder, ServerOptions options)
-    {
+        var folder = new RunFolder(run.Folder);
         if (options.IsSupervised)
             KnownRuns.Note(folder);
-        var cluster = ClusterAddress.Of(options);
-        // This silo may not see the folder. An address that a console has left also names its certificates.
-        if (RunMarker.IsRun(folder) && !RunAddress.Names(folder, cluster))
-            new RunAddress(folder.Id, RunAddress.Elsewhere, cluster, "").Write(folder);
+        await RunAddress.WriteTemporary(folder, ClusterAddress.Of(options), grains.GetGrain<IRunGrain>(id));
+        return Results.Json(new { run = id }, statusCode: StatusCodes.Status202Accepted);
     }
 
     public static object Described(RunEntry run) => new

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using SelfJudge.Abstractions;
 using SelfJudge.CommandLine;
 using SelfJudge.Modeling.Files;
@@ -19,6 +20,10 @@ internal sealed record RunAddress(string RunId, int ProcessId, ClusterAddress? C
     public const int Elsewhere = 0;
 
     private static readonly JsonSerializerOptions Json = new(JsonStyle.Strict) { WriteIndented = true };
+
+    /// <summary>Whether the run's grain removes the file when the run stops.</summary>
+    [JsonPropertyName(RunHolder.TemporaryKey), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsTemporary { get; init; }
 
     /// <summary>Records that this process holds a folder, before it has a silo.</summary>
     public static RunAddress Starting(RunFolder folder) => new(folder.Id, Environment.ProcessId, null, "");
@@ -46,15 +51,25 @@ internal sealed record RunAddress(string RunId, int ProcessId, ClusterAddress? C
         }
     }
 
-    /// <summary>Whether a run's folder names this cluster. It still does after a cancellation or a failure.</summary>
+    /// <summary>Whether a run's folder names this cluster. It may still do so after the run has stopped.</summary>
     public static bool Names(RunFolder folder, ClusterAddress cluster) =>
         Find(folder) is { ProcessId: Elsewhere } address && $"{address.Cluster}" == $"{cluster}";
 
-    /// <summary>Removes a cluster's address from a run that it has stopped, so that the run can be deleted.</summary>
-    public static void Release(RunFolder folder, ClusterAddress cluster, RunStatus status)
+    /// <summary>Whether a run's folder still names a cluster that has stopped the run.</summary>
+    public static bool IsStale(RunFolder folder, ClusterAddress cluster, RunStatus status) =>
+        status.State is RunState.Cancelled or RunState.Failed && Names(folder, cluster);
+
+    /// <summary>Names the cluster in a run that no console has started, for as long as it is under way. Otherwise a
+    /// console would take the run for stopped, and could execute it a second time.</summary>
+    public static async Task WriteTemporary(RunFolder folder, ClusterAddress cluster, IRunGrain run)
     {
-        if (status.State is RunState.Cancelled or RunState.Failed && Names(folder, cluster))
-            BusyFiles.Delete(folder.Address);
+        // This process may not see the folder. An address that a console has left also names its certificates.
+        if (!RunMarker.IsRun(folder) || Names(folder, cluster))
+            return;
+        new RunAddress(folder.Id, Elsewhere, cluster, "") { IsTemporary = true }.Write(folder);
+        // The run may have failed before the file was there.
+        if (IsStale(folder, cluster, await ClusterAddress.Insist(run.GetStatus)))
+            RunHolder.RemoveTemporary(folder);
     }
 
     private static bool IsAlive(int process)
